@@ -4,6 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use hyper::StatusCode;
 use serde_json::Value;
+use weir_model::id::Hash;
 use weir_tests::camera::{Camera, CameraOptions};
 use weir_tests::cluster::Cluster;
 use weir_tests::program::run;
@@ -13,6 +14,7 @@ use super::basin::people as basin;
 use super::copies::{contents, replace_the_disk};
 use super::outlived::now_ms;
 use super::sites::{COMMANDER, HQ, LOOK, PATIENCE, R3, R5, RC, Site, Sites};
+use crate::backup::make_key;
 
 const CAMERA: &str = "gates";
 const WIDTH: usize = 320;
@@ -137,8 +139,8 @@ async fn a_changed_byte_is_named(sites: &mut Sites, file: &str, mut bytes: Vec<u
     Ok(())
 }
 
-/// The last of these sites records a camera continuously.
-async fn open(sites: &[Site]) -> Result<(Sites, Camera)> {
+/// The last of these sites records a camera continuously, and has these tables in its file.
+async fn open(sites: &[Site], tables: &str) -> Result<(Sites, Camera)> {
     let (width, height) = (WIDTH.try_into()?, HEIGHT.try_into()?);
     let small = CameraOptions { width, height, kbit_s: 100, key_every: 5, ..Default::default() };
     let (cluster, camera) = (Cluster::empty()?, Camera::start(small).await?);
@@ -147,7 +149,7 @@ async fn open(sites: &[Site]) -> Result<(Sites, Camera)> {
     std::fs::write(&secrets, format!("[{CAMERA}]\nuser = {user:?}\npassword = {password:?}\n"))?;
     let (own, url) = (sites.last().context("no site")?.id, camera.url());
     let more = |site: &Site| match site.id == own {
-        true => format!("[cameras]\nsecrets = {secrets:?}"),
+        true => format!("[cameras]\nsecrets = {secrets:?}\n{tables}"),
         false => String::new(),
     };
     let mut sites = Sites::open_in(cluster, sites, &basin()?, more).await?;
@@ -163,7 +165,7 @@ async fn open(sites: &[Site]) -> Result<(Sites, Camera)> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_killed_node_loses_a_second_at_most_and_pinned_footage_outlives_its_disk() -> Result<()> {
-    let (mut sites, camera) = open(&[HQ, RC, R3]).await?;
+    let (mut sites, camera) = open(&[HQ, RC, R3], "").await?;
     let before = the_node_is_killed(&mut sites, &camera).await?;
     let (file, bytes) = an_incident_pins_it(&mut sites).await?;
 
@@ -182,7 +184,7 @@ async fn a_killed_node_loses_a_second_at_most_and_pinned_footage_outlives_its_di
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_satellite_carries_the_index_and_stills_and_a_clip_only_when_asked() -> Result<()> {
-    let (mut sites, mut camera) = open(&[HQ, R5]).await?;
+    let (mut sites, mut camera) = open(&[HQ, R5], "").await?;
     is_recorded(&mut sites, &R5, 0, 1_500).await?;
     camera.switch_off()?;
     let index = is_recorded(&mut sites, &HQ, 0, 1_500).await?;
@@ -206,5 +208,44 @@ async fn a_satellite_carries_the_index_and_stills_and_a_clip_only_when_asked() -
     let fetched = decoded(&file).await?;
     ensure!(sent.len() > 15 && fetched == sent, "{fetched:?} have come of {sent:?}");
     ensure!(api.plain(&at("piece")).await?.0 == StatusCode::OK, "the clip does not play");
+    sites.end()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_only_node_has_pinned_footage_and_patrol_files_back_from_its_backup() -> Result<()> {
+    let elsewhere = tempfile::tempdir()?;
+    let [folder, key] =
+        ["usb", "key"].map(|name| elsewhere.path().join(name).display().to_string());
+    std::fs::create_dir(&folder)?;
+    let daily =
+        format!("[backup]\nfolder = {folder:?}\npublic_keys = [{:?}]\n", make_key(&key).await?);
+    let (mut sites, mut camera) = open(&[HQ], &daily).await?;
+    sites
+        .json(HQ.node, &["incident", "open", "溢洪道", "--site", HQ.id, "--as", COMMANDER])
+        .await?;
+    is_recorded(&mut sites, &HQ, 0, 2_000).await?;
+    camera.switch_off()?;
+    // A part ends when its node stops.
+    let node = sites.cluster.node(HQ.node)?;
+    node.terminate().await?;
+    let photograph = node.data().join("attachments").join(Hash::of_file(b"a boil").path());
+    std::fs::create_dir_all(photograph.parent().context("no folder")?)?;
+    std::fs::write(&photograph, b"a boil")?;
+    node.start().await?;
+    let before = exported(&mut sites, &HQ).await?;
+    sites.json(HQ.node, &["backup", "run"]).await?;
+
+    let node = sites.cluster.node(HQ.node)?;
+    node.kill()?;
+    std::fs::remove_dir_all(node.data())?;
+    node.command(&["backup", "restore", &folder, "--key", &key]).await?;
+    node.start().await?;
+    let after = eventually_every(LOOK, "it is exported again", PATIENCE, async || {
+        exported(&mut sites, &HQ).await
+    });
+    let after = after.await?;
+    ensure!(before.len() > 15 && after == before, "it was {before:?}, and is {after:?}");
+    sites.cluster.ask(HQ.node, &["footage", "verify", CAMERA]).await?.ended_with(0)?;
+    ensure!(std::fs::read(photograph)? == b"a boil", "the photograph has changed");
     sites.end()
 }

@@ -1,5 +1,5 @@
-//! Where footage lies, and what its feature tells the copies: only pinned parts are copied, and a
-//! keeper takes them within its own quota.
+//! Where footage lies, and what its feature tells copies and backups: they hold only pinned parts,
+//! and a keeper takes them within its own quota.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use tokio::sync::watch;
 use weir_consensus::blob::{BlobId, BlobStore};
 use weir_model::id::Hash;
 
-/// In the data folder. It may be a link to another disk, and no backup holds it.
+/// In the data folder. It may be a link to another disk.
 pub const FOOTAGE_FOLDER: &str = "footage";
 
 /// A part with its hash and its length.
@@ -23,6 +23,8 @@ pub struct FootageFiles {
     pub copies: BlobStore,
     /// The parts of this site that are to have a second copy.
     pub pinned: watch::Sender<Arc<Vec<PinnedPart>>>,
+    /// The parts of this site that a backup is to hold, the newest first. `None`: not known yet.
+    pub backed_up: watch::Sender<Option<Arc<Vec<BlobId>>>>,
     /// How many more bytes may be kept for other sites.
     pub copy_room: AtomicU64,
 }
@@ -31,7 +33,7 @@ impl FootageFiles {
     pub(super) fn new(data: &Path) -> Self {
         let folder = data.join(FOOTAGE_FOLDER);
         let [parts, copies] = ["parts", "copies"].map(|name| BlobStore::new(folder.join(name)));
-        let (pinned, copy_room) = Default::default();
-        Self { folder, parts, copies, pinned, copy_room }
+        let (pinned, backed_up, copy_room) = Default::default();
+        Self { folder, parts, copies, pinned, backed_up, copy_room }
     }
 }

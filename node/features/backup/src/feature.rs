@@ -64,6 +64,7 @@ impl Feature for BackupFeature {
             me: api.membership.node(),
             consensus: api.consensus.clone(),
             rows: api.site.reader().clone(),
+            files: api.files.clone(),
         };
         tasks.spawn(|stop| api.backup.clone().run(source, stop));
     }

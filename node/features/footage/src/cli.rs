@@ -16,6 +16,7 @@ use weir_model::text;
 
 use crate::api::FootageWhen;
 use crate::api::index::{FootageOverview, FootageStretch, FootageTimes, FootageVerdict};
+use crate::api::pins::FootagePins;
 use crate::api::requests::{FootageByHand, FootageClip, FootageRequestChange};
 
 const FETCH_POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -73,6 +74,16 @@ pub enum FootageCommand {
         #[arg(long, default_value = "30")]
         minutes: u32,
     },
+    /// Let the footage of a closed incident go by age and quota / 解除已结束事件对录像的锁定
+    Release {
+        #[command(flatten)]
+        target: Target,
+        /// The incident's id / 事件编号
+        incident: String,
+        /// Pin what is left of it again / 重新锁定尚存的录像
+        #[arg(long)]
+        undo: bool,
+    },
 }
 
 impl FootageArgs {
@@ -110,6 +121,9 @@ pub async fn run(command: FootageCommand) -> Result<()> {
             Ok(())
         }
         FootageCommand::Verify(args) => verify(&args).await,
+        FootageCommand::Release { target, incident, undo } => {
+            release(&target, &incident, FootagePins { is_pinned: undo }).await
+        }
         FootageCommand::Record { target, camera, minutes } => {
             let (client, change) =
                 (Client::new(&target.socket, &target.asking), FootageRequestChange { minutes });
@@ -121,6 +135,19 @@ pub async fn run(command: FootageCommand) -> Result<()> {
             })
         }
     }
+}
+
+async fn release(target: &Target, incident: &str, change: FootagePins) -> Result<()> {
+    let path = format!("/api/v1/footage-pins/{}", escaped(incident));
+    let now: FootagePins =
+        Client::new(&target.socket, &target.asking).put_json(&path, &change).await?;
+    show(target.asking.output, &now, |now| match now.is_pinned {
+        true => tr!("录像已重新锁定", "its footage is pinned again"),
+        false => tr!(
+            "已解除锁定；录像将按天数和配额删除，已到期的在一小时内删除",
+            "its footage now goes by age and quota; what is overdue goes within an hour"
+        ),
+    })
 }
 
 fn overview(all: &FootageOverview) -> String {

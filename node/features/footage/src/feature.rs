@@ -14,6 +14,7 @@ use weir_http::user_task::TaskSource;
 use weir_ops::doctor::{Code, Snapshot, warning};
 use weir_ops::{Counted, Metrics, Scrape};
 
+use crate::rules::retention::PINNED_PERCENT_MAX;
 use crate::service::Footage;
 
 const NAMED_MAX: usize = 5;
@@ -109,16 +110,16 @@ impl Feature for FootageFeature {
             format!("录像已停止；请检查 {folder} 所在磁盘的空间和状态，以及 footage_gb"),
             format!("footage has stopped; check the disk of {folder}, and footage_gb"),
         );
-        let percent = (now.pinned_bytes * 100).checked_div(now.quota_bytes).unwrap_or(0);
+        let percent = footage.status.pinned_percent();
         warn(
-            percent >= 80,
+            percent >= PINNED_PERCENT_MAX,
             "footage-pinned",
             format!(
-                "事件锁定的录像已占配额的 {percent}%；请调大 footage_gb，或结束事件、缩短其时段"
+                "事件锁定的录像已占配额的 {percent}%；请执行 weir footage release，或调大 footage_gb"
             ),
             format!(
-                "incidents pin {percent}% of the quota for footage; raise footage_gb, or \
-                 shorten them"
+                "incidents pin {percent}% of the quota for footage; run weir footage release, or \
+                 raise footage_gb"
             ),
         );
         let (count, names) =

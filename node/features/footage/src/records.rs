@@ -103,16 +103,32 @@ fn footage_use(
     about: &Context<'_>,
     EventNames { who, .. }: &EventNames,
 ) -> BilingualText {
-    use FootageUseEvent::{Asked, Delivered, Exported, Fetched, Pulled};
+    use FootageUseEvent::{Asked, Delivered, Exported, Fetched, Pinned, Pulled};
     let time = |at: &WallMs| site_time(about.directory, &entry.site, *at, TIME_FORMAT);
-    let (Asked { camera: id, .. }
-    | Pulled { camera: id, .. }
-    | Fetched { camera: id, .. }
-    | Exported { camera: id, .. }
-    | Delivered { camera: id, .. }) = &entry.event;
-    let (BilingualText { zh, en }, BilingualText { zh: who_zh, en: who_en }) =
-        (camera(about, id), who);
+    let subject = match &entry.event {
+        Asked { camera: id, .. }
+        | Pulled { camera: id, .. }
+        | Fetched { camera: id, .. }
+        | Exported { camera: id, .. }
+        | Delivered { camera: id, .. } => camera(about, id),
+        Pinned { from, until, .. } => {
+            let (from, until) = (time(from), time(until));
+            message(
+                format!(" {from} 至 {until} 的事件"),
+                format!("the incident from {from} to {until}"),
+            )
+        }
+    };
+    let (BilingualText { zh, en }, BilingualText { zh: who_zh, en: who_en }) = (subject, who);
     let (zh, en) = match &entry.event {
+        Pinned { is_pinned: true, .. } => (
+            format!("{who_zh}重新锁定{zh}的录像"),
+            format!("{who_en} pins the footage of {en} again"),
+        ),
+        Pinned { .. } => (
+            format!("{who_zh}解除{zh}对录像的锁定"),
+            format!("{who_en} releases the footage of {en}"),
+        ),
         Asked { until, .. } if *until <= entry.at => (
             format!("{who_zh}停止{zh}的手动录像"),
             format!("{who_en} stops recording {en} by hand"),

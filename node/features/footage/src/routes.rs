@@ -5,7 +5,7 @@ use weir_http::rights::{Access, needs};
 use weir_http::route::signature::Header;
 use weir_http::route::{GET, POST, PUT, Route, both};
 
-use crate::api::{index, playing, requests};
+use crate::api::{index, pins, playing, requests};
 use crate::service::Footage;
 
 const FROM: Header = Header::integer("X-Weir-From-Ms", "when its first picture was taken");
@@ -50,5 +50,9 @@ pub(crate) fn routes() -> Vec<Route<Footage>> {
             .summary("手动录像", "up to when a person has the camera recorded"),
         both(PUT, "/api/v1/footage/{camera}/request", needs(requests::may_ask), requests::change)
             .summary("开始或停止手动录像", "record a camera that is set to events, or no longer"),
+        both(PUT, "/api/v1/footage-pins/{incident}", needs(pins::may_change), pins::change)
+            .summary("解除或恢复录像锁定", "release what a closed incident pins, or pin it again")
+            .parameter("incident", "the incident's id")
+            .status(409, "the incident is open"),
     ]
 }

@@ -1,6 +1,7 @@
 //! Footage through its routes, on one node.
 
 use std::os::unix::fs::FileExt;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
@@ -103,6 +104,17 @@ fn wait_until_saved(rig: &Rig, footage: &Footage, parts: usize) {
     rig.until("parts are saved", || footage.files.footage.parts.list().unwrap().len() == parts);
 }
 
+const INCIDENT_ID: RecordId = RecordId([1; 16]);
+
+fn define_incident(rig: &Rig, revision: u64, from_ms: u64, until_ms: Option<u64>) {
+    let (sites, until) = (vec![rig.core.sites.own.clone()], until_ms.map(WallMs));
+    let extent = IncidentExtent { sites, from: WallMs(from_ms), until, kind: None };
+    let defined = IncidentEvent::Defined { extent, revision, was_closed: false };
+    let mut change = RecordChange::<Incident>::new(INCIDENT_ID, defined);
+    change.header.listed = Some(wall());
+    rig.block_on(rig.core.records.write(change)).unwrap();
+}
+
 fn facts(rig: &Rig, kind: &str, id: RecordId) -> String {
     let facts = rig.block_on(rig.core.records.table().unwrap().fact_bytes(kind, id)).unwrap();
     String::from_utf8_lossy(&facts.concat()).into()
@@ -157,13 +169,7 @@ fn what_was_delivered_is_played_and_exported_on_the_record_and_a_changed_byte_is
 fn old_footage_goes_unless_an_incident_pins_it_and_a_lost_file_is_stated() {
     let (rig, footage) = start();
     let [pinned, old, lost] = [40, 35, 1].map(|days| deliver(&rig, &footage, days * DAY_MS));
-    let (sites, until) =
-        (vec![rig.core.sites.own.clone()], Some(WallMs(pinned + HOUR_DURATION_MS)));
-    let extent = IncidentExtent { sites, from: WallMs(pinned + 5_000), until, kind: None };
-    let defined = IncidentEvent::Defined { extent, revision: 0, was_closed: false };
-    let mut change = RecordChange::<Incident>::new(RecordId([1; 16]), defined);
-    change.header.listed = Some(wall());
-    rig.block_on(rig.core.records.write(change)).unwrap();
+    define_incident(&rig, 0, pinned + 5_000, Some(pinned + HOUR_DURATION_MS));
     wait_until_saved(&rig, &footage, 3);
     let parts = &footage.files.footage.parts;
     parts.remove(parts.list().unwrap()[2].0).unwrap();
@@ -290,4 +296,62 @@ fn a_time_that_begins_days_into_an_outage_has_its_cause() {
     let change = RecordChange::<FootageLog>::new(id, FootageEvent::Paused { marks });
     rig.block_on(rig.core.records.write(change)).unwrap();
     rig.until("the outage is stated", || cause() == "node_down");
+}
+
+#[test]
+fn recording_goes_on_when_pins_fill_the_quota_and_a_commander_releases_them() {
+    let (rig, footage) = start();
+    let (id, site) = ("phone".parse().unwrap(), "HQ".parse().unwrap());
+    let unit = FieldSource { id, site, name: "王强".into(), is_open: true };
+    footage.video.set_field_sources(vec![unit]);
+    let (quota, from_ms) = (&footage.status.quota_bytes, wall().0 - DAY_MS);
+    rig.until("the quota is known", || quota.load(Ordering::Relaxed) > 0);
+    define_incident(&rig, 0, from_ms, None);
+    quota.store(1_000, Ordering::Relaxed);
+    let first = deliver(&rig, &footage, 2 * HOUR_DURATION_MS);
+    let soon = |what: &str, holds: &dyn Fn() -> bool| {
+        rig.until(what, || {
+            rig.advance(Duration::from_secs(2));
+            holds()
+        });
+    };
+    soon("people are told", &|| rig.has_alarm("footage_pinned"));
+    let second = deliver(&rig, &footage, HOUR_DURATION_MS);
+    let backed_up = || footage.files.footage.backed_up.borrow().clone().unwrap().to_vec();
+    soon("backups are to hold both", &|| backed_up().len() == 2);
+    assert_eq!(Vec::from_iter(backed_up().iter().map(|one| one.began.0)), [second, first]);
+    assert!(!rig.has_alarm("footage_no_room") && stretches(&rig, first)[0]["gap"].is_null());
+
+    let release = |who| {
+        let path = format!("/api/v1/footage-pins/{INCIDENT_ID}");
+        let released = rig.person(who).put(&path, json!({ "is_pinned": false }));
+        released.map(drop).map_err(|refused| refused.status)
+    };
+    assert_eq!([release("hq.officer"), release("commander")], [Err(403), Err(409)]);
+    define_incident(&rig, 1, from_ms, Some(wall().0));
+    assert_eq!(release("commander"), Ok(()));
+    soon("it goes for room", &|| stretches(&rig, first)[0]["gap"] == "over_quota");
+    soon("the alarm is over", &|| !rig.has_alarm("footage_pinned"));
+    assert_eq!(backed_up(), []);
+}
+
+#[test]
+fn an_export_has_each_frame_once_where_late_recordings_overlap() {
+    let (rig, footage) = start();
+    let from_ms = (wall().0 - HOUR_DURATION_MS) / 60_000 * 60_000;
+    // Each recording has key frames of its own: those of the second lie at odd seconds.
+    for (began_ms, length_ms) in [(0, 4_500), (3_000, 5_000), (7_500, 2_500)] {
+        let mut frames = film(0..length_ms);
+        for frame in &mut frames {
+            frame.at_ms += from_ms as i64 + began_ms;
+            frame.bytes =
+                [&frame.bytes[..], format!("<{}>", frame.at_ms).as_bytes()].concat().into();
+        }
+        rig.block_on(footage.deliver("phone".parse().unwrap(), frames)).unwrap();
+    }
+    for other in [false, true] {
+        let asked = format!("{}&other={other}", path("/export", from_ms));
+        let file = rig.person("hq.officer").get(&asked).unwrap();
+        assert_eq!(times_in(&file, from_ms), Vec::from_iter((0..10_000).step_by(100)), "{other}");
+    }
 }

@@ -20,10 +20,12 @@ use weir_core::clock_and_random;
 use weir_core::config::Config;
 use weir_core::config::backup::BackupConfig;
 use weir_core::consensus::Consensus;
+use weir_core::files::site_files::SiteFiles;
 use weir_model::id::{Hash, NodeId};
 use weir_model::{both, text};
 
 use super::files::STATUS_FILE;
+use super::footage::wait_for_pins;
 use super::status::{BackupReport, BackupStatus};
 use super::taking::BackupJob;
 
@@ -39,6 +41,7 @@ pub struct BackupSource {
     pub me: NodeId,
     pub consensus: Consensus,
     pub rows: Reader<RocksDisk>,
+    pub files: Arc<SiteFiles>,
 }
 
 type Outcome = Result<BackupReport, String>;
@@ -124,6 +127,7 @@ impl DailyBackup {
     ) {
         let (asked, give_up) = (self.status().asked, stop.child_token());
         self.status.send_modify(|status| status.running = true);
+        stop.run_until_cancelled(wait_for_pins(&of.files.footage)).await;
         let mut ended = match self.job(settings, of, give_up.clone()).and_then(|it| self.begin(it))
         {
             Ok(ended) => ended,
@@ -148,7 +152,7 @@ impl DailyBackup {
     fn job(
         &self,
         settings: &BackupConfig,
-        BackupSource { me, consensus, rows }: &BackupSource,
+        BackupSource { me, consensus, rows, files }: &BackupSource,
         stop: CancellationToken,
     ) -> Result<BackupJob> {
         let view = consensus.view().borrow().clone();
@@ -170,6 +174,7 @@ impl DailyBackup {
             // The term is read after the state: none of its entries is of a later one.
             state: store::pack(&view, consensus.status().term)?,
             rows: rows.clone(),
+            files: files.clone(),
             stop,
         })
     }

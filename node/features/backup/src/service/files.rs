@@ -7,6 +7,8 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path};
 
+use super::footage::FOOTAGE_STORES;
+
 /// Where the node notes its last backup.
 pub(crate) const STATUS_FILE: &str = "backup.json";
 /// Folders of keys, at any depth. Whoever finds a backup must not become a member by it.
@@ -27,7 +29,7 @@ const LEFT_OUT: [&str; 13] = [
     "sounds/scratch",
     "faxes/work",
     "map/work",
-    // One camera would add 20 GB a day. What incidents pin is copied to the keeper instead.
+    // One camera would add 20 GB a day. What incidents pin is added by its own list.
     weir_core::files::footage::FOOTAGE_FOLDER,
     // The data folder may be a disk of its own.
     "lost+found",
@@ -42,7 +44,8 @@ pub(crate) fn is_held(path: &str) -> bool {
     let path = Path::new(path);
     !path.as_os_str().is_empty()
         && path.components().all(is_plain)
-        && !LEFT_OUT.iter().any(|left_out| path.starts_with(left_out))
+        && (FOOTAGE_STORES.iter().any(|store| path.starts_with(store))
+            || !LEFT_OUT.iter().any(|left_out| path.starts_with(left_out)))
 }
 
 /// Paths in the data folder.
@@ -123,7 +126,9 @@ mod tests {
         let others = [
             "store/db/LOG",
             "calls/1",
-            "footage/parts/1/a",
+            "footage",
+            "footage/clips/1/a",
+            "footage/parts/../../store/a",
             "cluster.json",
             "",
             "../a",

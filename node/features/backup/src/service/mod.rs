@@ -6,6 +6,7 @@ mod chunks;
 pub mod daily;
 mod destination;
 pub(crate) mod files;
+mod footage;
 pub(crate) mod format;
 mod packer;
 pub(crate) mod saved;

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::{Result, ensure};
 use tokio::runtime::Runtime;
 use tokio_util::sync::CancellationToken;
+use weir_core::host::storage::disk_room;
 use weir_model::id::Hash;
 use weir_model::text;
 
@@ -14,6 +15,8 @@ use super::format::{BackupIndex, FORMAT, Manifest, Pack, chunk_id};
 
 /// A pack ends with the chunk that takes it beyond this.
 const PACK_BYTES: usize = 16 << 20;
+/// Footage leaves a tenth of the destination, or so much, to all else.
+const RESERVE_MAX_BYTES: u64 = 4 << 30;
 
 /// Where packs go, and how they are made.
 pub(crate) struct PackTarget<'a> {
@@ -78,6 +81,15 @@ impl<'a> Packer<'a> {
             self.close_pack()?;
         }
         Ok(id)
+    }
+
+    /// Whether the destination has this chunk, or can take it and keep its reserve.
+    pub(crate) fn has_room_for(&self, chunk: &[u8]) -> bool {
+        let has_room = |(free, all): (u64, u64)| {
+            free > (self.open.len() + chunk.len()) as u64 + (all / 10).min(RESERVE_MAX_BYTES)
+        };
+        disk_room(&self.target.destination.0).is_none_or(has_room)
+            || self.stored.contains(&chunk_id(self.target.salt, chunk))
     }
 
     /// The chunks that follow go into another pack.

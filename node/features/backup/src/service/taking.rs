@@ -5,6 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::Result;
 use bytes::Bytes;
@@ -13,11 +14,13 @@ use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::Reader;
 use weir_core::config::Config;
 use weir_core::config::backup::BackupConfig;
+use weir_core::files::site_files::SiteFiles;
 use weir_model::id::Hash;
 
 use super::chunks::{self, CHUNK_MAX_BYTES, RowChunker};
 use super::destination::{DamagedFile, Destination, IndexName};
 use super::files::FileList;
+use super::footage;
 use super::format::{Manifest, Pack};
 use super::packer::{PackTarget, Packer, must_go_on};
 use super::status::BackupReport;
@@ -36,6 +39,7 @@ pub(crate) struct BackupJob {
     /// Taken before the rows are: journals may then know more than it, never less.
     pub(crate) state: Bytes,
     pub(crate) rows: Reader<RocksDisk>,
+    pub(crate) files: Arc<SiteFiles>,
     pub(crate) stop: CancellationToken,
 }
 
@@ -74,11 +78,12 @@ impl BackupJob {
         own.retain(|path| secrets.iter().all(|(name, _)| name != path));
         let own = own.into_iter().map(|path| (path.clone(), self.node.data.join(path)));
         for (path, source) in own.chain(secrets) {
-            match pack_file(&source, &mut packer)? {
+            match pack_file(&source, &mut packer, |_, _| true)? {
                 Ok(chunks) => files.push((path, chunks)),
                 Err(error) => list.note(&source.to_string_lossy(), &error),
             }
         }
+        files.extend(self.pack_footage(&mut packer, &mut list)?);
         let (node, site) = (self.node.name.to_string(), self.node.site.to_string());
         let version = env!("CARGO_PKG_VERSION").into();
         let manifest = Manifest { node, site, version, taken_ms: now_ms, salt, state, rows, files };
@@ -133,6 +138,23 @@ impl BackupJob {
         Ok((whole, damaged))
     }
 
+    /// It comes last and only while there is room, so that it never costs the rest its backup.
+    fn pack_footage(
+        &self,
+        packer: &mut Packer<'_>,
+        list: &mut FileList,
+    ) -> Result<Vec<(String, Vec<Hash>)>> {
+        packer.close_pack()?;
+        let mut files = Vec::new();
+        for path in footage::paths(&self.files.footage, &mut list.unread) {
+            match pack_file(&self.node.data.join(&path), packer, Packer::has_room_for)? {
+                Ok(chunks) => files.push((path, chunks)),
+                Err(error) => list.note(&path, &error),
+            }
+        }
+        Ok(files)
+    }
+
     fn pack_rows(&self, packer: &mut Packer<'_>) -> Result<Vec<Hash>> {
         let (mut chunker, mut ids) = (RowChunker::default(), Vec::new());
         self.rows.each_row(|key, value| {
@@ -149,7 +171,11 @@ impl BackupJob {
 }
 
 /// The outer error is the destination's, and ends the backup; the inner one is this file's.
-fn pack_file(path: &Path, packer: &mut Packer<'_>) -> Result<io::Result<Vec<Hash>>> {
+fn pack_file<'a>(
+    path: &Path,
+    packer: &mut Packer<'a>,
+    fits: fn(&Packer<'a>, &[u8]) -> bool,
+) -> Result<io::Result<Vec<Hash>>> {
     // A file that grows is taken as far as it has come.
     let opened = File::open(path).and_then(|file| Ok((file.metadata()?.len(), file)));
     let mut file = match opened {
@@ -161,6 +187,7 @@ fn pack_file(path: &Path, packer: &mut Packer<'_>) -> Result<io::Result<Vec<Hash
         chunk.clear();
         match (&mut file).take(CHUNK_MAX_BYTES as u64).read_to_end(&mut chunk) {
             Ok(0) => return Ok(Ok(ids)),
+            Ok(_) if !fits(packer, &chunk) => return Ok(Err(io::ErrorKind::StorageFull.into())),
             Ok(_) => ids.push(packer.put(&chunk)?),
             Err(error) => return Ok(Err(error)),
         }

@@ -1,6 +1,7 @@
 //! The handlers of this feature's routes, and the shapes of their requests and answers.
 
 pub(crate) mod index;
+pub(crate) mod pins;
 pub(crate) mod playing;
 pub(crate) mod requests;
 

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, Hash, NodeId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+use weir_rules::incident::IncidentExtent;
 
 use super::part::{FootageGap, FootagePart, GapMark, PartKey, hashed_id};
 
@@ -144,6 +145,8 @@ pub(crate) enum FootageUseEvent {
     Exported { camera: CameraId, from: WallMs, until: WallMs },
     /// The whole file has left.
     Delivered { camera: CameraId, bytes: u64, sha256: Hash },
+    /// A person releases what an incident of this time pins, or has it pinned again.
+    Pinned { from: WallMs, until: WallMs, is_pinned: bool },
 }
 
 #[derive(Debug, Default)]
@@ -151,11 +154,25 @@ pub(crate) struct FootageUse {
     /// When a person asked last, and up to when.
     pub(crate) asked: BTreeMap<CameraId, (WallMs, WallMs)>,
     pub(crate) pulled: BTreeMap<CameraId, WallMs>,
+    /// The last word on an incident's pins: when, whether they hold, and the incident's time then.
+    pinned: Option<(WallMs, bool, (WallMs, WallMs))>,
 }
 
 impl FootageUse {
     pub(crate) fn id(site: &SiteId, at: WallMs) -> RecordId {
         hashed_id(&[b"footage use", site.as_str().as_bytes(), &(at.0 / DAY_MS).to_be_bytes()])
+    }
+
+    /// The record that says whether an incident's footage is released.
+    pub(crate) fn pins_id(incident: RecordId) -> RecordId {
+        hashed_id(&[b"footage pins", &incident.0])
+    }
+
+    /// An incident whose time has changed since then pins again.
+    pub(crate) fn releases(&self, incident: &IncidentExtent) -> bool {
+        self.pinned.is_some_and(|(_, is_pinned, (from, until))| {
+            !is_pinned && incident.from == from && incident.until == Some(until)
+        })
     }
 
     /// Adds the following day.
@@ -189,6 +206,9 @@ impl RecordState for FootageUse {
                 *known = (at, until).max(*known);
             }
             FootageUseEvent::Pulled { camera, until } => self.pull(camera, until),
+            FootageUseEvent::Pinned { from, until, is_pinned } => {
+                self.pinned = self.pinned.max(Some((at, is_pinned, (from, until))));
+            }
             FootageUseEvent::Fetched { .. }
             | FootageUseEvent::Exported { .. }
             | FootageUseEvent::Delivered { .. } => {}

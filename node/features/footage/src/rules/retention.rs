@@ -1,5 +1,6 @@
 //! Which parts are removed: those whose time is up, and the oldest when footage exceeds its quota.
-//! What an incident pins is never removed.
+//! What an incident pins is never removed, and may exceed the quota: recording goes on while the
+//! disk has room.
 
 use std::ops::Range;
 
@@ -10,6 +11,8 @@ use super::part::{FootageGap, PART_DURATION_MAX_MS};
 use super::record::DAY_MS;
 
 pub(crate) const USUAL_DAYS: u32 = 30;
+/// People are told when incidents pin so much of the quota.
+pub(crate) const PINNED_PERCENT_MAX: u64 = 80;
 /// An incident also pins what led up to it.
 const PIN_LEAD_DURATION_MS: u64 = 30_000;
 /// Footage leaves a tenth of its disk, or so much, to the journal and to calls.
@@ -20,7 +23,30 @@ pub(crate) fn quota_bytes(gigabytes: Option<u32>, disk_bytes: u64) -> u64 {
 }
 
 pub(crate) fn has_room((free, all): (u64, u64)) -> bool {
-    free > (all / 10).min(RESERVE_MAX_BYTES)
+    free > reserve_bytes(all)
+}
+
+fn reserve_bytes(disk_bytes: u64) -> u64 {
+    (disk_bytes / 10).min(RESERVE_MAX_BYTES)
+}
+
+/// What footage takes, and may take.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct FootageUsage {
+    pub(crate) quota: u64,
+    pub(crate) used: u64,
+    /// What cannot be removed for room: pinned parts, copies and clips.
+    pub(crate) held: u64,
+}
+
+impl FootageUsage {
+    /// What is held counts only up to a share of the quota, so other footage always has the rest.
+    /// That rest goes first when the disk comes near its reserve.
+    pub(crate) fn allowed_bytes(self, (free, all): (u64, u64)) -> u64 {
+        let beyond = self.held.saturating_sub(self.quota / 100 * PINNED_PERCENT_MAX);
+        let fits = self.used.saturating_add(free).saturating_sub(2 * reserve_bytes(all));
+        self.quota.saturating_add(beyond).min(fits).max(self.quota)
+    }
 }
 
 /// The times at which a part must have begun to be pinned.

@@ -18,7 +18,7 @@ use super::part::{FootagePart, PART_DURATION_MAX_MS, PartSummary};
 use super::piece::without_holes;
 use super::record::{DAY_MS, HOUR_DURATION_MS, batches};
 use super::recorder::{Demand, Recorder, RecorderClock, RecorderStep};
-use super::retention::{PinnedTimes, Sweep};
+use super::retention::{FootageUsage, PinnedTimes, Sweep};
 use super::seek::select;
 
 const STEP_MS: i64 = 100;
@@ -98,6 +98,7 @@ impl Studio {
             now_ms: (self.clock.now_ms + self.clock.offset_ms) as u64,
             parts: (0..).zip(&self.parts).map(part).collect(),
             marks: self.marks.clone(),
+            silent_since_ms: None,
             shows_other: false,
             unexplained: Unknown,
             is_brief: true,
@@ -330,4 +331,35 @@ proptest! {
         prop_assert_eq!(bytes_of(shown.collect()), studio.frames());
         prop_assert!(studio.parts.iter().all(|part| u64::from(part.1.ms) <= PART_DURATION_MAX_MS));
     }
+}
+
+#[test]
+fn pins_never_take_the_last_fifth_of_the_quota_unless_the_disk_is_nearly_full() {
+    let allowed =
+        |held, free| FootageUsage { quota: 3_000, used: 5_000, held }.allowed_bytes((free, 10_000));
+    assert_eq!([allowed(0, 5_000), allowed(2_400, 5_000)], [3_000, 3_000]);
+    assert_eq!(allowed(4_900, 5_000), 4_900 + 600);
+    assert_eq!(allowed(4_900, 1_900), 4_900, "only what is pinned stays");
+}
+
+#[test]
+fn a_silent_site_is_not_said_to_have_had_no_event() {
+    let causes = |silent_since_ms| {
+        let input = IndexInput {
+            window: 0..DAY_MS,
+            now_ms: 1_800_000,
+            parts: Vec::new(),
+            marks: vec![(0, NoEvent)],
+            silent_since_ms,
+            shows_other: false,
+            unexplained: Unknown,
+            is_brief: true,
+        };
+        Vec::from_iter(input.index().stretches.iter().map(|one| (one.until_ms / 60_000, one.gap)))
+    };
+    assert_eq!(causes(None), [(30, Some(NoEvent))]);
+    assert_eq!(
+        causes(Some(600_000)),
+        [(10, Some(NoEvent)), (24, Some(Unknown)), (30, Some(Pending))]
+    );
 }

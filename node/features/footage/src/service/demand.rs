@@ -1,4 +1,4 @@
-//! Which cameras are to be recorded now, and the alarm for when they cannot be.
+//! Which cameras are to be recorded now, and the alarms about their room.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use weir_core::fact_text::context::message;
 use weir_core::files::site_files::lock;
 use weir_core::records::Records;
 use weir_dispatch::alarm::RaisedAlarm;
+use weir_model::bilingual::BilingualText;
 use weir_model::directory::{Directory, FootageMode};
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, RecordId, SiteId, WallMs};
@@ -21,8 +22,10 @@ use super::Footage;
 use super::writer::WantedCamera;
 use crate::rules::record::{FootageUse, FootageUseEvent};
 use crate::rules::recorder::Demand;
+use crate::rules::retention::PINNED_PERCENT_MAX;
 
 const NO_ROOM: &str = "footage_no_room";
+const MUCH_PINNED: &str = "footage_pinned";
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// An alarm has its cameras recorded so long. One with a colour does for as long as it stands.
 const ALARM_DURATION_MS: u64 = 10 * 60_000;
@@ -62,7 +65,7 @@ impl Footage {
     pub(super) async fn follow_demand(self: Arc<Self>) {
         let mut wakeup =
             self.records.wakeup(&self.sites, LOOK_INTERVAL).on(self.video.field_changes());
-        let (mut events, mut alarm, mut has_cameras) = (FootageEvents::default(), None, false);
+        let (mut events, mut alarm, mut has_cameras) = (FootageEvents::default(), [None; 2], false);
         loop {
             let cameras = self.wanted(&mut events).await;
             if std::mem::replace(&mut has_cameras, !cameras.is_empty()) || has_cameras {
@@ -71,8 +74,9 @@ impl Footage {
             }
             self.tell_of_room(&mut alarm, has_cameras).await;
             // Events run out, passwords are saved and disks fill without a word.
-            wakeup
-                .again_if(has_cameras || alarm.is_some() || !lock(&self.unsealed).parts.is_empty());
+            wakeup.again_if(
+                has_cameras || alarm != [None; 2] || !lock(&self.unsealed).parts.is_empty(),
+            );
             wakeup.wait().await;
         }
     }
@@ -122,7 +126,8 @@ impl Footage {
         }
         let directory = self.directory();
         for (_, alarm) in self.records.alarms().iter() {
-            let Some(raised) = alarm.raised.as_ref().filter(|one| one.kind != NO_ROOM) else {
+            let is_event = |one: &&RaisedAlarm| one.kind != NO_ROOM && one.kind != MUCH_PINNED;
+            let Some(raised) = alarm.raised.as_ref().filter(is_event) else {
                 continue;
             };
             let stands = alarm.active().is_some() && raised.cause.level.is_some();
@@ -134,34 +139,53 @@ impl Footage {
         events.cameras_until.retain(|_, until| now < *until);
     }
 
-    async fn tell_of_room(&self, raised: &mut Option<RecordId>, has_cameras: bool) {
-        let is_full = has_cameras && self.status.is_over_quota.load(Ordering::Relaxed);
-        let is_stopped = is_full || lock(&self.health).is_bad();
+    /// `raised`: the ids of the two alarms, while this life has them raised.
+    async fn tell_of_room(&self, raised: &mut [Option<RecordId>; 2], has_cameras: bool) {
+        let ([no_room, pinned], is_stopped) = (raised, lock(&self.health).is_bad());
         self.status.is_stopped.store(is_stopped, Ordering::Relaxed);
-        let is_ours = |one: &RaisedAlarm| one.kind == NO_ROOM && one.node == self.sites.me;
+        let text = is_stopped.then(|| {
+            message(
+                "录像已停止：磁盘已满或故障。请腾出空间、解除事件的锁定或更换磁盘，之后自动恢复",
+                "footage has stopped: its disk is full or broken. Make room, release what \
+                 incidents pin, or replace the disk, and it resumes by itself",
+            )
+        });
+        self.keep_alarm(no_room, NO_ROOM, text).await;
+        // After a start, a standing alarm waits until parts and quota are known.
+        if self.quota() > 0 {
+            let is_high = has_cameras && self.status.pinned_percent() >= PINNED_PERCENT_MAX;
+            let text = is_high.then(|| {
+                message(
+                    "事件锁定的录像即将占满配额。录像会超出配额继续，直到磁盘将满；请用 weir footage release \
+                     解除已结束事件的锁定，或扩容并调大 footage_gb",
+                    "what incidents pin nearly fills the quota for footage. Recording goes on \
+                     beyond it until the disk is nearly full; release closed incidents with weir \
+                     footage release, or add room and raise footage_gb",
+                )
+            });
+            self.keep_alarm(pinned, MUCH_PINNED, text).await;
+        }
+    }
+
+    /// The alarm of this kind stands while there is a text.
+    async fn keep_alarm(
+        &self,
+        raised: &mut Option<RecordId>,
+        kind: &'static str,
+        text: Option<BilingualText>,
+    ) {
+        let is_ours = |one: &RaisedAlarm| one.kind == kind && one.node == self.sites.me;
         let alarms = self.records.alarms();
         let standing = alarms.iter().find(|(_, alarm)| alarm.active().is_some_and(is_ours));
-        match (is_stopped, raised.or(standing.map(|(id, _)| *id))) {
-            (true, None) => {
-                let text = match is_full {
-                    true => message(
-                        "录像已停止：配额已被事件锁定的录像占满。请调大 footage_gb，或结束事件、缩短其时段",
-                        "footage has stopped: what incidents pin fills its quota. Raise \
-                         footage_gb, or close or shorten incidents",
-                    ),
-                    false => message(
-                        "录像已停止：磁盘已满或故障。请腾出空间或更换磁盘，之后自动恢复",
-                        "footage has stopped: its disk is full or broken. Make room or replace \
-                         the disk, and it resumes by itself",
-                    ),
-                };
-                self.records.raise(*raised.insert(Records::new_alarm_id()), NO_ROOM, text).await;
+        match (text, raised.or(standing.map(|(id, _)| *id))) {
+            (Some(text), None) => {
+                self.records.raise(*raised.insert(Records::new_alarm_id()), kind, text).await;
             }
-            (false, Some(id)) => {
+            (None, Some(id)) => {
                 *raised = None;
                 self.records.clear(id).await;
             }
-            (true, Some(_)) | (false, None) => {}
+            (Some(_), Some(_)) | (None, None) => {}
         }
     }
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use weir_consensus::blob::BlobId;
 use weir_core::clock_and_random;
 use weir_core::files::site_files::lock;
+use weir_core::sites::indirect_liveness::ReportedState;
 use weir_model::id::{CameraId, NodeId, SiteId};
 
 use super::Footage;
@@ -98,11 +99,27 @@ impl Footage {
             now_ms: clock_and_random::wall().0,
             parts: self.located(site, &log).await?,
             marks: marks.iter().map(|mark| (mark.at.0, mark.cause)).collect(),
+            silent_since_ms: self.silent_since_ms(site),
             shows_other: *shows_other,
             unexplained,
             is_brief,
         };
         Ok(FootageIndex { room: (*site == self.sites.own).then(|| self.room()), ..input.index() })
+    }
+
+    /// When the node that serves a site was last heard, if it is out of reach.
+    fn silent_since_ms(&self, site: &SiteId) -> Option<u64> {
+        let sites = &self.sites;
+        let node =
+            sites.peer_of(site).filter(|node| *node != sites.me && !sites.is_reachable(*node))?;
+        let heard_here = sites.link.peer(node).and_then(|peer| peer.last_heard);
+        let by_hub = match sites.reported_state(node) {
+            Some(ReportedState::Silent(silence)) => silence,
+            _ => None,
+        };
+        let silence = heard_here.map(|at| at.elapsed()).into_iter().chain(by_hub).min();
+        let silence = silence.unwrap_or_else(|| sites.began.elapsed());
+        Some(clock_and_random::wall().0.saturating_sub(silence.as_millis().try_into().ok()?))
     }
 
     /// The parts of a log, each with the node that has it.

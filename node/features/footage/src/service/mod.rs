@@ -51,18 +51,31 @@ pub(crate) struct FootageStatus {
     /// 0 until it is known.
     pub(crate) quota_bytes: AtomicU64,
     pub(crate) pinned_bytes: AtomicU64,
+    /// Copies for other sites, and clips.
+    foreign_bytes: AtomicU64,
+    /// The quota, and what is held beyond its share of that.
+    allowed_bytes: AtomicU64,
     pub(crate) written_bytes: AtomicU64,
     pub(crate) saved: AtomicU64,
     pub(crate) removed: AtomicU64,
     /// When the oldest part on this disk began.
     oldest: Mutex<Option<WallMs>>,
     pub(crate) is_stopped: AtomicBool,
-    /// Nothing more can be removed, and the quota is spent.
-    is_over_quota: AtomicBool,
     /// Cameras that are to be recorded and give no picture.
     pub(crate) silent: Mutex<Vec<CameraId>>,
     /// Parts that were found damaged since the start.
     pub(crate) damaged: Mutex<BTreeSet<BlobId>>,
+}
+
+impl FootageStatus {
+    pub(crate) fn pinned_percent(&self) -> u64 {
+        let pinned = self.pinned_bytes.load(Ordering::Relaxed).saturating_mul(100);
+        pinned.checked_div(self.quota_bytes.load(Ordering::Relaxed)).unwrap_or(0)
+    }
+
+    fn is_over_allowance(&self) -> bool {
+        self.used_bytes.load(Ordering::Relaxed) > self.allowed_bytes.load(Ordering::Relaxed)
+    }
 }
 
 pub struct Footage {
@@ -152,15 +165,22 @@ impl Footage {
         count.ok().flatten().unwrap_or(0)
     }
 
+    fn pin_changes(&self) -> u64 {
+        self.changes_of(Incident::KIND) + self.changes_of(FootageUse::KIND)
+    }
+
+    /// Those whose footage is not released.
     async fn incidents(&self) -> Result<Arc<[IncidentExtent]>, RecordError> {
-        let changes = self.changes_of(Incident::KIND);
+        let changes = self.pin_changes();
         let known = lock(&self.incidents).clone();
         if let Some((_, all)) = known.filter(|(read_at, _)| *read_at == changes) {
             return Ok(all);
         }
         let (table, mut all) = (self.records.table()?, Vec::new());
         for (_, id) in table.listed::<Incident>(WallMs(u64::MAX), INCIDENTS_MAX).await? {
-            all.extend(table.get::<Incident>(id).await?.definition.map(|one| one.extent));
+            let extent = table.get::<Incident>(id).await?.definition.map(|one| one.extent);
+            let uses = table.get::<FootageUse>(FootageUse::pins_id(id)).await?;
+            all.extend(extent.filter(|one| !uses.releases(one)));
         }
         // A site that is added to an incident is not sent the fact that lists it.
         for (_, open) in table.open::<Incident>(None, INCIDENTS_MAX).await? {

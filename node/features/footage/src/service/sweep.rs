@@ -1,5 +1,6 @@
-//! Keeps footage within its days and its quota, and tells the copies what incidents pin.
+//! Keeps footage within its days and its quota, and tells copies and backups what incidents pin.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
@@ -15,12 +16,11 @@ use weir_core::files::footage::PinnedPart;
 use weir_core::files::site_files::lock;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
-use weir_rules::incident::Incident;
 
 use super::{CLIPS_FOLDER, Footage, TRANSIT_FOLDER};
 use crate::rules::part::{FootageGap, source_id};
 use crate::rules::record::{DAY_MS, FootageEvent, FootageLog, HOUR_DURATION_MS, batches};
-use crate::rules::retention::{PinnedTimes, Sweep, USUAL_DAYS, quota_bytes};
+use crate::rules::retention::{FootageUsage, PinnedTimes, Sweep, USUAL_DAYS, quota_bytes};
 
 /// All files are counted and their ages judged so often.
 const WHOLE_SWEEP_INTERVAL: Duration = Duration::from_secs(3_600);
@@ -66,17 +66,11 @@ impl Footage {
             // What pins parts, and for how long they are kept, may not be known yet.
             let is_known =
                 self.sites.agreed.borrow().state.cluster.is_some() && !self.records.is_restoring();
-            let incidents = self.changes_of(Incident::KIND);
+            let incidents = self.pin_changes();
             let is_due = |last: Option<(Instant, u64)>, interval, now: u64| {
                 last.is_none_or(|(at, then)| at.elapsed() >= interval || then != now)
             };
-            let is_whole = is_due(swept, WHOLE_SWEEP_INTERVAL, 0);
-            let is_over = self.status.used_bytes.load(Ordering::Relaxed) > self.quota();
             let mut done = Ok(());
-            if is_known && (is_whole || is_over) {
-                swept = if is_whole { Some((Instant::now(), 0)) } else { swept };
-                done = self.sweep(is_whole).await;
-            }
             // The other node of a pair hears of parts through the journal.
             let parts =
                 self.changes_of(FootageLog::KIND) + self.status.saved.load(Ordering::Relaxed);
@@ -84,14 +78,23 @@ impl Footage {
             if is_known && (has_new || is_due(pinned, PIN_INTERVAL, incidents)) {
                 let began = Instant::now();
                 (pinned, listed_parts) = (Some((began, incidents)), parts);
-                done = done.and(self.list_pinned().await);
+                done = self.list_pinned().await;
+                // A list that failed is made again at the next look.
+                pinned = pinned.filter(|_| done.is_ok());
                 pauses_until = began + (began.elapsed() * PIN_PAUSE_FACTOR).min(PIN_INTERVAL);
+            }
+            // How much may stay follows from what is pinned, so that is listed first.
+            let is_whole = is_due(swept, WHOLE_SWEEP_INTERVAL, 0);
+            let sweeps = is_known && done.is_ok() && (is_whole || self.status.is_over_allowance());
+            if sweeps {
+                swept = if is_whole { Some((Instant::now(), 0)) } else { swept };
+                done = self.sweep(is_whole).await;
             }
             wakeup.again_if(parts != listed_parts);
             if let Err(error) = &done {
                 tracing::warn!(%error, "旧录像暂未清理 / old footage was not removed");
             }
-            if done.is_err() || self.status.is_over_quota.load(Ordering::Relaxed) {
+            if done.is_err() || (sweeps && self.status.is_over_allowance()) {
                 sleep(LOOK_INTERVAL * 5).await;
             }
             tokio::select! {
@@ -117,8 +120,8 @@ impl Footage {
             self.parts().on_disk(move |_| footage.count_all(now, pins)).await?;
         }
         let (status, pins) = (&self.status, PinnedTimes::of(&incidents, Some(&self.sites.own)));
-        let mut sweep =
-            Sweep::new(now, pins, status.used_bytes.load(Ordering::Relaxed), self.quota());
+        let allowed = self.renew_allowance().await?;
+        let mut sweep = Sweep::new(now, pins, status.used_bytes.load(Ordering::Relaxed), allowed);
         let kept_days = self.kept_days();
         let shortest = kept_days.values().copied().fold(USUAL_DAYS, u32::min);
         for day in self.parts().on_disk(BlobStore::days).await? {
@@ -140,9 +143,19 @@ impl Footage {
         let oldest = self.parts().on_disk(oldest_part).await?;
         let growing = lock(&self.unsealed).parts.keys().next().map(|(began, _)| *began);
         *lock(&status.oldest) = oldest.into_iter().chain(growing).min();
-        let is_over = sweep.excess_bytes > self.quota() / 50;
-        status.is_over_quota.store(is_over, Ordering::Relaxed);
         Ok(())
+    }
+
+    async fn renew_allowance(self: &Arc<Self>) -> io::Result<u64> {
+        let (footage, status) = (self.clone(), &self.status);
+        let disk = self.parts().on_disk(move |_| io::Result::Ok(footage.disk_room())).await?;
+        let [used, pinned, foreign] =
+            [&status.used_bytes, &status.pinned_bytes, &status.foreign_bytes]
+                .map(|bytes| bytes.load(Ordering::Relaxed));
+        let usage = FootageUsage { quota: self.quota(), used, held: pinned + foreign };
+        let allowed = usage.allowed_bytes(disk.unwrap_or((u64::MAX, u64::MAX)));
+        status.allowed_bytes.store(allowed, Ordering::Relaxed);
+        Ok(allowed)
     }
 
     fn kept_days(&self) -> BTreeMap<RecordId, u32> {
@@ -188,6 +201,7 @@ impl Footage {
         }
         let copies = stored_bytes(&files.copies)?;
         files.copy_room.store((quota / 2).saturating_sub(copies), Ordering::Relaxed);
+        self.status.foreign_bytes.store(clips + copies, Ordering::Relaxed);
         let growing: u64 = lock(&self.unsealed).parts.values().map(|part| part.bytes).sum();
         let used = stored_bytes(self.parts())? + growing + clips + copies;
         self.status.used_bytes.store(used, Ordering::Relaxed);
@@ -209,7 +223,7 @@ impl Footage {
     }
 
     /// The list comes from the journal, so a new disk fetches back what it lacks.
-    async fn list_pinned(&self) -> Result<(), RecordError> {
+    async fn list_pinned(self: &Arc<Self>) -> Result<(), RecordError> {
         let (own, now) = (&self.sites.own, clock_and_random::wall());
         let pins = PinnedTimes::of(&self.incidents().await?, Some(own));
         let hours = pins
@@ -231,6 +245,10 @@ impl Footage {
         }
         let bytes = pinned.iter().map(|(.., bytes)| bytes).sum();
         self.status.pinned_bytes.store(bytes, Ordering::Relaxed);
+        self.renew_allowance().await?;
+        let newest_first: BTreeSet<_> = pinned.iter().map(|(blob, ..)| Reverse(*blob)).collect();
+        let backed_up = newest_first.into_iter().map(|Reverse(blob)| blob).collect();
+        self.files.footage.backed_up.send_replace(Some(Arc::new(backed_up)));
         let places = self.files.places();
         let may_copy = !places.partners.is_empty()
             || places.receiving_site().is_some_and(|keeper| places.free_ways.contains(&keeper));

@@ -143,7 +143,8 @@ struct RecordedSource {
 
 impl RecordedSource {
     fn new(source: CameraId, input: Box<dyn FootageInput>, address: Option<CameraAddress>) -> Self {
-        let is_fetched = matches!(address, Some(CameraAddress::Rtsp(_)));
+        let is_fetched =
+            matches!(address, Some(CameraAddress::Rtsp(_) | CameraAddress::Invited(_)));
         let silence = if is_fetched { FootageGap::NoPicture } else { FootageGap::NotSending };
         let files = PartFiles { heading: PartHeading { source, is_late: false }, open: None };
         let (demand, recorder) = (Demand::Record, Recorder::new(silence));
@@ -220,9 +221,8 @@ impl FootageWriter {
     fn write(&mut self) {
         let (clock, footage) = (self.clock(), self.footage.clone());
         let failed_at = lock(&footage.health).failed_at;
-        let is_barred = failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY)
-            || footage.status.is_over_quota.load(Ordering::Relaxed)
-            || !footage.disk_has_room();
+        let is_barred =
+            failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY) || !footage.disk_has_room();
         for source in self.sources.values_mut() {
             let frames = source.frames(clock.now_ms);
             let is_barred = is_barred && !matches!(source.demand, Demand::Stop(_));
@@ -253,7 +253,7 @@ impl FootageWriter {
         status.recording.store(recording as u64, Ordering::Relaxed);
         let silent = all().filter(|(_, one)| one.recorder.gap() == Some(FootageGap::NoPicture));
         *lock(&status.silent) = silent.map(|(id, _)| id.clone()).collect();
-        if status.used_bytes.load(Ordering::Relaxed) > status.quota_bytes.load(Ordering::Relaxed) {
+        if status.is_over_allowance() {
             self.footage.wakes_sweep.notify_one();
         }
         let waiting = all().filter_map(|(id, one)| Some((id.clone(), one.recorder.repeated_at()?)));
@@ -315,7 +315,7 @@ impl Footage {
     pub async fn deliver(self: &Arc<Self>, source: CameraId, frames: Vec<Frame>) -> io::Result<()> {
         let footage = self.clone();
         let write = move |_: &BlobStore| {
-            if footage.status.is_over_quota.load(Ordering::Relaxed) || !footage.disk_has_room() {
+            if !footage.disk_has_room() {
                 return Err(io::ErrorKind::StorageFull.into());
             }
             let (clock, cause) =
