@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use weir_tests::edge::{Edge, EdgePorts, node_fingerprint};
 
 use crate::node::{Node, Terms};
-use crate::place::OFFICER;
+use crate::place::{OFFICER, SHIFT_LEADER};
 use crate::wait::until;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 10));
@@ -43,11 +43,17 @@ pub(crate) async fn connected(node: &Node) -> Result<()> {
     .await
 }
 
-/// Issues a field link that lasts as long as any may, and returns its address.
+/// Issues a field link that lasts as long as any may, sets its team an hourly patrol, and returns
+/// its address.
 pub(crate) async fn field_link(node: &Node) -> Result<String> {
     let site = node.place.site;
     let request =
         json!({ "site": site, "name": "抢险一组", "way": "edge", "minutes": 7 * 24 * 60 });
     let link: Value = node.api().post("/api/v1/field-links", Some(OFFICER), &request).await?;
+    let patrol = json!({
+        "site": site, "section": "下湾堤段", "links": [link["id"]], "interval_min": 60,
+        "leader": SHIFT_LEADER,
+    });
+    let _set: Value = node.api().post("/api/v1/patrols", Some(OFFICER), &patrol).await?;
     Ok(link["url"].as_str().context("the field link has no address")?.to_owned())
 }

@@ -74,7 +74,9 @@ impl Outside {
             "[sms]\nprovider = \"aliyun\"\nurl = \"http://127.0.0.1:{}\"\naccount = \"test-id\"\n\
              token = {secret:?}\nsign = \"青澜防汛\"\n\
              [[sms.template]]\nid = \"T1\"\nchars = 20\nshorten = true\n\
-             variables = [\"site={{site}}\", \"text={{text}}\", \"more={{text}}\"]\n",
+             variables = [\"site={{site}}\", \"text={{text}}\", \"more={{text}}\"]\n\
+             [[sms.template]]\nid = \"T2\"\nchars = 160\ntopics = [\"message\"]\n\
+             variables = [\"text={{text}}\"]\n",
             ports["sms"]
         );
         let database = make_database(folder).await?;

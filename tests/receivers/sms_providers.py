@@ -2,7 +2,8 @@
 gateway at /limited that takes five messages a second and answers {"code":"103"} to more.
 
 Each checks its signature; the account is ACCOUNT, and the secret is given to serve(). The template
-T1 has three variables of up to 20 characters. By a number's last digit: 4 is reported as not
+T1 has three variables of up to 20 characters, and T2 one of up to 160.
+By a number's last digit: 4 is reported as not
 delivered, 5 is never reported, 6 is taken without an answer, and at Huawei 7 has two parts of which
 only the first is reported. 云MAS posts its reports to the address in the file mas-reports.
 Tencent refuses reports while there is a file no-reports, and has none for 94 before late-reports.
@@ -40,6 +41,8 @@ def keyed(key, text):
 
 
 def fits(template, values):
+    if template == "T2":
+        return len(values) == 1 and 0 < len(values[0]) <= 160
     return template == "T1" and len(values) == 3 and all(0 < len(one) <= 20 for one in values)
 
 
@@ -108,7 +111,8 @@ class Providers(BaseHTTPRequestHandler):
         if os.path.exists(f"{self.server.folder}/no-balance"):
             return 200, {"Code": "isv.AMOUNT_NOT_ENOUGH", "Message": "账户余额不足"}
         named = json.loads(asked["TemplateParam"])
-        values = [named.get(name, "") for name in ("site", "text", "more")]
+        names = ("text",) if asked["TemplateCode"] == "T2" else ("site", "text", "more")
+        values = [named.get(name, "") for name in names]
         if not fits(asked["TemplateCode"], values) or not asked["SignName"]:
             return 200, {"Code": "isv.TEMPLATE_MISSING_PARAMETERS", "Message": "模板缺少变量"}
         return 200, {"Code": "OK", "BizId": self.take("aliyun", asked["PhoneNumbers"], values)}

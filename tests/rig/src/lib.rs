@@ -19,6 +19,7 @@ use axum::Router;
 use tempfile::TempDir;
 use tokio::runtime::{Builder, Runtime};
 use weir_consensus::disk::RocksDisk;
+use weir_consensus::site::IsActiveNode;
 use weir_core::clock_and_random;
 use weir_core::records::kind::RecordKind;
 use weir_core::state::Core;
@@ -56,13 +57,28 @@ impl Rig {
 
     /// `tables` is TOML that is added to the node's file.
     pub fn start_with(tables: &str, kinds: &[&'static [RecordKind]], entries: &str) -> Self {
+        Self::start_in_pair(tables, kinds, entries, None)
+    }
+
+    /// `holds` tells whether this node of a pair drives the site's devices now.
+    pub fn start_in_pair(
+        tables: &str,
+        kinds: &[&'static [RecordKind]],
+        entries: &str,
+        holds: Option<IsActiveNode>,
+    ) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let core_runtime = Builder::new_multi_thread().worker_threads(2).enable_all().build();
         let (core_runtime, tasks) = (core_runtime.expect("a runtime"), Tasks::default());
         let feature_runtime = Builder::new_current_thread().enable_all().build();
         let (feature_runtime, router) = (feature_runtime.expect("a runtime"), Router::new());
-        let started =
-            core_runtime.block_on(Box::pin(node::start(folder.path(), tables, kinds, &tasks)));
+        let started = core_runtime.block_on(Box::pin(node::start(
+            folder.path(),
+            tables,
+            kinds,
+            holds,
+            &tasks,
+        )));
         let (core, disk) = started.expect("the node starts");
         let rig = Self {
             core,

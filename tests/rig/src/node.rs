@@ -8,7 +8,7 @@ use anyhow::{Result, anyhow};
 use axum::http::HeaderMap;
 use serde_json::json;
 use weir_consensus::disk::{Batch, Disk, Family, RocksDisk};
-use weir_consensus::site::{EffectReport, Effects, ResumedCalls};
+use weir_consensus::site::{EffectReport, Effects, IsActiveNode, ResumedCalls};
 use weir_core::config::Config;
 use weir_core::files::site_files::SiteFiles;
 use weir_core::membership::founding;
@@ -43,6 +43,7 @@ pub(crate) async fn start(
     data: &Path,
     tables: &str,
     kinds: &[&'static [RecordKind]],
+    holds: Option<IsActiveNode>,
     tasks: &Tasks,
 ) -> Result<(Arc<Core>, RocksDisk)> {
     let file = data.join("weir.toml");
@@ -53,7 +54,7 @@ pub(crate) async fn start(
 
     let inbound = Arc::new(Inbound::new(tasks.tracker.clone()));
     let member = ClusterMember::start(config, inbound, tasks).await?;
-    let base = Base::start(member, None, kinds, tasks).await?;
+    let base = Base::start(member, holds, kinds, tasks).await?;
     let site = base.start_site(Box::new(NoDevices), ResumedCalls::default(), tasks).await?;
     base.records.start(&site, &base.sites, &tasks.tracker, &tasks.stop).await;
     let (disk, files) = (base.member.disk.clone(), SiteFiles::new(data, &base.sites));

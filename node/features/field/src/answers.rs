@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use weir_core::fact_text::records::texts;
 use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
+use weir_model::directory::{Directory, Person};
 use weir_model::id::{CameraId, PersonId, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
 
@@ -95,6 +96,15 @@ fn live((presence, now): (Presence, WallMs)) -> FieldUnitLive {
     }
 }
 
+/// As with trackers, administrators and auditors have no need to know where people are.
+fn may_locate(directory: &Directory, who: Option<&PersonId>, link: &Link) -> bool {
+    let watches =
+        |one: &Person| one.is_viewer() || one.roles.iter().any(|held| held.role.commands());
+    who.is_none_or(|who| {
+        link.terms.person.as_ref() == Some(who) || directory.people.get(who).is_some_and(watches)
+    })
+}
+
 impl FieldLinks {
     /// Asks the serving sites what these units are doing.
     pub(crate) async fn watch_units(&self, links: &[&Link]) {
@@ -104,8 +114,12 @@ impl FieldLinks {
         self.presences.watch(&self.live, far).await;
     }
 
-    /// It has no address.
-    pub(crate) async fn answer(&self, link: &Link) -> Result<FieldLink, Problem> {
+    /// It has no address. `who` asks; `None` is the administrator at the node's socket.
+    pub(crate) async fn answer(
+        &self,
+        link: &Link,
+        who: Option<&PersonId>,
+    ) -> Result<FieldLink, Problem> {
         let (directory, state) = (self.directory(), self.judge(|at| link.state(at)));
         let (id, served_by) = (link.unit.id, &link.terms.served_by);
         let is_own = *served_by == self.sites.own;
@@ -131,6 +145,10 @@ impl FieldLinks {
             true => Some((self.presences.get(id), self.judge(|at| at.now))),
             false => published(&self.live, served_by, id),
         };
+        let presence = presence.map(|(presence, now)| {
+            let position = presence.position.filter(|_| may_locate(&directory, who, link));
+            (Presence { position, ..presence }, now)
+        });
         Ok(FieldLink {
             id,
             source: link.unit.source.clone(),

@@ -67,7 +67,7 @@ async fn shown(
         return Err(problems::unknown(id));
     }
     let url = may_manage(units, who, &link).ok().and_then(|()| units.address(&link));
-    Ok(Json(FieldLink { url, ..units.answer(&link).await? }))
+    Ok(Json(FieldLink { url, ..units.answer(&link, who).await? }))
 }
 
 pub(crate) async fn issue(
@@ -95,7 +95,7 @@ pub(crate) async fn list(
     units.watch_units(&seen).await;
     let mut links = Vec::new();
     for link in seen {
-        links.push(units.answer(link).await?);
+        links.push(units.answer(link, who.as_ref()).await?);
     }
     links.sort_by_key(|one| (one.state != LinkState::Open, Reverse(one.issued.at_ms)));
     Ok(Json(FieldLinkList { now_ms: wall().0, links }))

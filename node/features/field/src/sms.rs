@@ -183,8 +183,6 @@ impl FieldUnits {
         match timeout(GATEWAY_TIMEOUT, gateway.send(&whole, &key.to_string())).await {
             Ok((SmsOutcome::Accepted, _)) => LinkSmsReply::Sent,
             Ok((SmsOutcome::Refused(why) | SmsOutcome::NotTaken(why), _)) => {
-                // A gateway's answer may repeat the request.
-                let why = why.replace(&sms.token.reveal(), "…");
                 LinkSmsReply::NotSent(why.chars().take(REASON_CHARS_MAX).collect())
             }
             Ok((SmsOutcome::Unknown(_) | SmsOutcome::NeverCame, _)) | Err(_) => {

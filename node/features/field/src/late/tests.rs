@@ -1,11 +1,13 @@
 //! The recordings last three seconds, at ten pictures a second. Three are from Chromium's
 //! MediaRecorder. The fourth is from ffmpeg, and has the codecs and container of Safari.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use weir_footage::feature::FootageFeature;
-use weir_media_rules::camera::SourceUnit;
-use weir_media_rules::video::{UnitCodec, UnitKind};
+use weir_media_rules::camera::{Mp4Muxer, SourceUnit};
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 use weir_model::id::{RecordId, WallMs};
 use weir_video::camera::{CameraWorkers, WorkerProgram};
 
@@ -31,7 +33,10 @@ struct Mobile {
 
 impl Mobile {
     fn start() -> Self {
-        let mut bench = Bench::start_with(&[FootageFeature::RECORDS]);
+        Self::at(Bench::start_with(&[FootageFeature::RECORDS]))
+    }
+
+    fn at(mut bench: Bench) -> Self {
         let (core, tasks) = (bench.rig.core.clone(), &bench.rig.tasks);
         let program = std::env::current_exe().unwrap().with_file_name("../examples/media-worker");
         assert!(program.exists(), "cargo build --profile weir --examples");
@@ -108,6 +113,31 @@ fn what_browsers_record_is_taken_apart_also_when_its_end_is_cut_off() {
 }
 
 #[test]
+fn what_safari_records_on_its_side_is_turned_upright_with_its_sound() {
+    let (mobile, mut file) = (Mobile::start(), FILES[3].0.to_vec());
+    let behind =
+        |file: &[u8], name: &[u8]| file.windows(4).position(|four| four == name).unwrap() + 4;
+    let look = |file: &[u8]| {
+        let units = mobile.bench.rig.block_on(mobile.late.sources.demux(file)).unwrap();
+        let (sounds, pictures): (Vec<_>, Vec<_>) =
+            units.into_iter().partition(|unit| unit.kind == UnitKind::Sound);
+        let SourceUnit { kind, codec, is_reordered, bytes, .. } = pictures[0].clone();
+        let key = VideoUnit { kind, codec, at_ms: 0, is_reordered, bytes };
+        let mp4 = Mp4Muxer::default().unit(&key, false).unwrap().bytes;
+        let size = mp4[behind(&mp4, b"avc1") + 24..][..4].to_vec();
+        (size, Vec::from_iter(pictures.iter().map(|one| one.at_ns / 1_000_000)), sounds)
+    };
+    let (mut size, times, sounds) = look(&file);
+    // The matrix of a quarter turn (ISO/IEC 14496-12 §8.3.2).
+    let matrix = [0, 0x1_0000, 0, -0x1_0000, 0_i32].map(i32::to_be_bytes).concat();
+    let at = behind(&file, b"tkhd") + 40;
+    file[at..][..matrix.len()].copy_from_slice(&matrix);
+    assert_ne!(size[..2], size[2..]);
+    size.rotate_left(2);
+    assert_eq!(look(&file), (size, times, sounds));
+}
+
+#[test]
 fn pieces_fill_a_gap_once_and_a_damaged_recording_ends_only_itself() {
     let mobile = Mobile::start();
     let received = |piece| mobile.put(5_000, MATROSKA, piece).1["received_bytes"].clone();
@@ -142,6 +172,22 @@ fn a_link_that_has_run_out_delivers_only_its_own_time_and_a_revoked_one_nothing(
     mobile.bench.rig.person("dispatcher").delete(&format!("/api/v1/field-links/{id}")).unwrap();
     let revoked = Mobile { token, ..mobile };
     assert_eq!(revoked.put(120_000, MATROSKA, 0..100).0, 401);
+}
+
+#[test]
+fn a_node_that_stands_by_takes_nothing_and_the_mobile_delivers_when_it_serves() {
+    let serves = Arc::new(AtomicBool::new(true));
+    let asked = serves.clone();
+    let holds = Arc::new(move || asked.load(Ordering::Relaxed));
+    let mobile = Mobile::at(Bench::in_pair("", &[FootageFeature::RECORDS], Some(holds)));
+    serves.store(false, Ordering::Relaxed);
+    let gaps =
+        mobile.bench.guest("GET", "gaps?from_ms=0&until_ms=9", &mobile.token, "text/plain", "");
+    let upload = mobile.put(5_000, MATROSKA, 0..MATROSKA.len());
+    assert_eq!((gaps.0, upload.0, mobile.used_bytes()), (503, 503, 0));
+    serves.store(true, Ordering::Relaxed);
+    mobile.deliver(5_000, MATROSKA);
+    assert_eq!(mobile.gaps(1, 20), [[1, 5], [8, 20]]);
 }
 
 #[test]

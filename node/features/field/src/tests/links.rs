@@ -200,6 +200,11 @@ fn a_position_is_shown_with_its_age_until_the_link_ends() {
     let position = &bench.shown(&id)["live"]["position"];
     assert_eq!([&position["lat"], &position["lon"]], [30.5, 114.25]);
     assert!((300_000..340_000).contains(&position["age_ms"].as_u64().unwrap()), "{position}");
+    let administrator = bench.rig.person("admin");
+    let one = administrator.get(&format!("/api/v1/field-links/{id}")).unwrap();
+    for link in [&one, &administrator.get("/api/v1/field-links").unwrap()["links"][0]] {
+        assert!(link["live"].is_object() && link["live"]["position"].is_null(), "{link}");
+    }
 
     let (core, record) = (&bench.rig.core, id.parse().unwrap());
     let for_others = || crate::presence::published(&core.live, &core.sites.own, record);

@@ -11,6 +11,7 @@ use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use serde_json::{Value, json};
 use weir_cameras::service::NodeVideo;
+use weir_consensus::site::IsActiveNode;
 use weir_core::records::kind::RecordKind;
 use weir_guests::Guests;
 use weir_http::guest::{self, Guest};
@@ -41,8 +42,16 @@ impl Bench {
 
     /// `tables` are added to the node's file.
     pub(crate) fn configured(tables: &str, kinds: &[&'static [RecordKind]]) -> Self {
+        Self::in_pair(tables, kinds, None)
+    }
+
+    pub(crate) fn in_pair(
+        tables: &str,
+        kinds: &[&'static [RecordKind]],
+        holds: Option<IsActiveNode>,
+    ) -> Self {
         let tables = format!("[webrtc]\nlisten = '127.0.0.1:0'\n{tables}");
-        let mut rig = Rig::start_with(&tables, &[&[RECORDS], kinds].concat(), WALKER);
+        let mut rig = Rig::start_in_pair(&tables, &[&[RECORDS], kinds].concat(), WALKER, holds);
         let (core, tasks) = (rig.core.clone(), rig.tasks.clone());
         let units = Arc::new(rig.block_on(async {
             let video = NodeVideo::start(&core.config, &core.sites, &tasks.tracker, &tasks.stop);

@@ -15,6 +15,7 @@ use weir_outlets::{
 
 use super::SmsOutcome;
 use super::answer::{self, GatewayAnswer, Success};
+use super::echo::without_secrets;
 use super::limits::{LimitCodes, PROBE_DELAYS};
 use super::request::{GatewayRequest, Message, RequestFormat};
 
@@ -107,7 +108,7 @@ impl DescribedGateway {
             "" => answer.why,
             token => answer.why.replace(token, "…"),
         };
-        pace.settle(verdict, why, answer.retry_after)
+        pace.settle(verdict, without_secrets(&why, sms.text), answer.retry_after)
     }
 
     async fn post(&self, message: Message<'_>) -> GatewayAnswer {

@@ -5,6 +5,7 @@
 
 pub(crate) mod answer;
 mod described;
+mod echo;
 mod limits;
 pub(crate) mod request;
 pub mod template;
@@ -255,7 +256,8 @@ impl Gateway {
             SmsService::Described(gateway) => (gateway.send(sms, key, &self.pace).await, None),
             SmsService::Provider(provider) => {
                 let answer = provider.send(sms, request_stamp()).await;
-                let sent = self.pace.settle(answer.verdict, answer.why, answer.retry_after);
+                let why = echo::without_secrets(&answer.why, sms.text);
+                let sent = self.pace.settle(answer.verdict, why, answer.retry_after);
                 let receipt = (sent == SendOutcome::Accepted).then_some(answer.receipt);
                 (sent, receipt)
             }

@@ -19,6 +19,15 @@ async fn one_message(
     more: &str,
     answer: &[u8],
 ) -> (String, SmsOutcome, Option<String>) {
+    send(&SMS, path, more, answer).await
+}
+
+async fn send(
+    sms: &SmsText<'_>,
+    path: &str,
+    more: &str,
+    answer: &[u8],
+) -> (String, SmsOutcome, Option<String>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let port = listener.local_addr().unwrap().port();
     let file = format!("url = 'http://127.0.0.1:{port}{path}'\n{more}");
@@ -38,7 +47,7 @@ async fn one_message(
         stream.write_all(answer).await.unwrap();
         String::from_utf8(read).unwrap().replace(&port.to_string(), "PORT")
     };
-    let (read, (sent, _)) = tokio::join!(answers, gateway.send(&SMS, "k1"));
+    let (read, (sent, _)) = tokio::join!(answers, gateway.send(sms, "k1"));
     assert!(gateway.is_idle());
     (read, sent, gateway.last_refusal())
 }
@@ -169,4 +178,16 @@ fn fields_that_would_send_nothing_are_refused() {
     }
     let gateway = open("").unwrap();
     assert_eq!(gateway.authorization.as_deref(), Some("Basic dXNlcjpwQHNz"));
+}
+
+#[tokio::test]
+async fn a_refusal_that_repeats_a_link_keeps_its_token_from_the_doctor() {
+    let text = "https://a.example/g/HQ/field#Zq3-kP9_wX7mB2vLc8RtYA";
+    let body = format!("no links: {text}");
+    let answer = format!("HTTP/1.1 400 No\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    let (read, sent, kept) = send(&SmsText { text, ..SMS }, "/", "", answer.as_bytes()).await;
+    assert!(read.contains(text));
+    for said in [format!("{sent:?}"), kept.unwrap()] {
+        assert!(said.contains("no links") && !said.contains("kP9_"), "{said}");
+    }
 }
