@@ -15,6 +15,7 @@ mod preamble;
 pub mod relay;
 pub mod rtcp;
 pub mod sdp;
+mod sound_sink;
 #[cfg(test)]
 mod tests;
 mod track;
@@ -27,4 +28,6 @@ pub use player::{Player, PlayerCounters, PlayerEvent, PlayerFull, PlayerStream, 
 pub(crate) use ports::is_own_address;
 pub use ports::{Ports, PortsError, ReservedPorts};
 pub(crate) use preamble::Preamble;
+pub use sound_sink::SoundFrame;
+pub(crate) use sound_sink::SoundSink;
 pub use track::TrackSound;

@@ -11,6 +11,7 @@ mod commands;
 mod leg;
 mod ports;
 mod session;
+mod speaker_line;
 mod stats;
 #[cfg(test)]
 mod tests;
@@ -40,6 +41,7 @@ use weir_video::webrtc::stats::add;
 use weir_video::webrtc::{WebrtcStartError, demultiplexer, offer};
 
 pub use action::{Act, ActError, ConsoleIncoming, LineError, Ring};
+pub use speaker_line::{SpeakerEvent, SpeakerLine};
 pub use stats::PhoneStats;
 pub use texts::ConsoleTexts;
 pub use view::{ConsoleCallState, ConsoleCallView, ConsoleView};
@@ -48,6 +50,7 @@ use super::intersite::{RemoteCall, TaskChannels};
 use super::rtp::Ports;
 use commands::{BrowserConnection, NewLine, SoftphoneCommandQueue};
 use session::{ConsoleCommand, ConsoleSession};
+use speaker_line::SpeakerRings;
 use worker::SoftphoneWorker;
 
 pub use action::{LineId, NoLineId};
@@ -108,6 +111,8 @@ struct SessionHandle {
 struct LineRegistry {
     desks: BTreeMap<String, SessionHandle>,
     views: BTreeMap<String, watch::Sender<ConsoleView>>,
+    /// By number.
+    speakers: BTreeMap<String, SpeakerRings>,
 }
 
 struct SoftphonesShared {
@@ -360,9 +365,12 @@ impl Softphones {
         registry.views.get(person).map(|view| view.borrow().clone()).unwrap_or_default()
     }
 
-    /// Whether a console of that number would ring.
+    /// Whether a console or a loudspeaker's line of that number would ring.
     pub fn is_ready(&self, number: &str) -> bool {
         let registry = self.shared.registry();
+        if registry.speakers.contains_key(number) {
+            return true;
+        }
         let mut desks = registry.telephones().filter(|(_, session)| session.number == number);
         desks.any(|(person, _)| {
             registry.views.get(person).is_some_and(|view| view.borrow().connected)
@@ -384,6 +392,10 @@ impl Softphones {
         let shared = &self.shared;
         let registry = shared.registry();
         let mut calls = Vec::new();
+        if let Some(speaker) = registry.speakers.get(&ring.to) {
+            let (ends, call) = self.ends();
+            calls.extend(speaker.try_send((ring.clone(), ends)).ok().map(|()| call));
+        }
         for (person, session) in
             registry.telephones().filter(|(_, session)| session.number == ring.to)
         {

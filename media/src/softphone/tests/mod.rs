@@ -6,6 +6,7 @@ mod browser;
 mod exchange;
 mod lines;
 mod rules;
+mod speaker_line;
 mod talking;
 mod telephone;
 

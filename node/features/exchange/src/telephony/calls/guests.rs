@@ -16,7 +16,7 @@ const NOT_VALID: &str = both!(
     "this number is not valid any more; press Talk at the console again"
 );
 const NO_TELEPHONE: &str =
-    both!("单兵只能用内部话机呼叫", "a field unit is called from a site's own telephones");
+    both!("对讲号码只能用内部话机拨打", "this number is dialled from a site's own telephones");
 
 /// A number that leads from every site to a line at `site`. `None`: there is no such site.
 pub fn guest_number(directory: &Directory, site: &SiteId, random: u32) -> Option<String> {
