@@ -1,9 +1,10 @@
 //! What passes between the cascade and its driver, which answers digest challenges itself.
 
 use core::net::{IpAddr, SocketAddr};
+use std::collections::BTreeMap;
 
 use crate::id::GbId;
-use crate::manscdp::{CatalogItem, DeviceAlarm, DeviceInfo, Manscdp};
+use crate::manscdp::{CatalogItem, DeviceAlarm, DeviceInfo, Manscdp, PtzPreset};
 use crate::platform::{ChannelCommand, RequestId, SessionId};
 use crate::sdp::GbSdp;
 
@@ -32,6 +33,8 @@ pub enum CascadeInput {
     Tick,
     /// All chosen channels, under the ids by which the upper platform knows them.
     Offer(Vec<CatalogItem>),
+    /// The presets of those channels that have any.
+    OfferPresets(BTreeMap<GbId, Vec<PtzPreset>>),
     /// The final answer. A transaction that timed out is a 408.
     Answered {
         request: UpwardId,

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 pub use io::{CascadeConfig, CascadeInput, CascadeOutput, CascadeState, UpwardId};
 
 use crate::id::GbId;
-use crate::manscdp::{CatalogItem, Manscdp, ManscdpBody};
+use crate::manscdp::{CatalogItem, Manscdp, ManscdpBody, PtzPreset};
 use crate::platform::SessionId;
 use streams::UpwardStream;
 use upward::PendingRequest;
@@ -33,6 +33,7 @@ pub struct Cascade {
     /// Alarms also wait here while the upper platform is away.
     alarms: VecDeque<Manscdp>,
     channels: BTreeMap<GbId, CatalogItem>,
+    presets: BTreeMap<GbId, Vec<PtzPreset>>,
     subscribed_until_ms: u64,
     /// The channels that are being moved, and when each is stopped.
     moving: BTreeMap<GbId, u64>,
@@ -56,6 +57,7 @@ impl Cascade {
             pages: VecDeque::new(),
             alarms: VecDeque::new(),
             channels: BTreeMap::new(),
+            presets: BTreeMap::new(),
             subscribed_until_ms: 0,
             moving: BTreeMap::new(),
             streams: BTreeMap::new(),
@@ -77,6 +79,7 @@ impl Cascade {
         match input {
             In::Tick => {}
             In::Offer(channels) => self.offer(channels),
+            In::OfferPresets(presets) => self.presets = presets,
             In::Answered { request, code, expires_s } => self.take_answer(request, code, expires_s),
             In::ConnectionClosed if self.state == CascadeState::Registered => self.fail(503),
             In::ConnectionClosed => {}

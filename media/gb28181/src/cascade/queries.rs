@@ -72,6 +72,7 @@ impl Cascade {
             ManscdpBody::Ptz(PtzCommand::Move { .. } | PtzCommand::GoToPreset(_)) => 200,
             ManscdpBody::Ptz(_) => 403,
             ManscdpBody::KeyFrame
+            | ManscdpBody::PresetQuery
             | ManscdpBody::DeviceInfoQuery
             | ManscdpBody::DeviceStatusQuery => 200,
             _ => 501,
@@ -88,6 +89,10 @@ impl Cascade {
             ManscdpBody::DeviceStatusQuery => {
                 let body = ManscdpBody::DeviceStatus { is_online, is_ok: is_online, time };
                 self.respond(Manscdp { sn, device, body });
+            }
+            ManscdpBody::PresetQuery => {
+                let presets = self.presets.get(&device).cloned().unwrap_or_default();
+                self.respond(Manscdp { sn, device, body: ManscdpBody::Presets(presets) });
             }
             ManscdpBody::Ptz(command) => self.steer(device, command),
             ManscdpBody::KeyFrame => {

@@ -4,7 +4,7 @@ use super::{
     Cascade, CascadeConfig, CascadeInput as In, CascadeOutput as Out, CascadeState, UpwardId,
 };
 use crate::id::GbId;
-use crate::manscdp::{CatalogItem, DeviceInfo, Manscdp, ManscdpBody};
+use crate::manscdp::{CatalogItem, DeviceInfo, Manscdp, ManscdpBody, PtzPreset};
 use crate::platform::{ChannelCommand, RequestId};
 use crate::ptz::PtzCommand;
 use crate::sdp::{GbSdp, GbTransport};
@@ -91,6 +91,19 @@ fn a_moving_camera_stops_when_the_link_goes() {
     assert_eq!(out, [Out::Reply(REQUEST, 200), steer(left)]);
     let out = cascade.step(2, In::ConnectionClosed);
     assert_eq!(out, [steer(PtzCommand::STOP), Out::State(CascadeState::Failed(503))]);
+}
+
+#[test]
+fn presets_are_listed_and_taken_but_not_changed() {
+    let (mut cascade, presets) = (registered(), vec![PtzPreset { number: 3, name: "闸".into() }]);
+    cascade.step(1, In::OfferPresets([(id(1), presets.clone())].into()));
+    let out = cascade.step(1, message(id(1), ManscdpBody::PresetQuery));
+    let [Out::Reply(_, 200), Out::Message(_, sent)] = &out[..] else { panic!("{out:?}") };
+    assert_eq!((sent.sn, &sent.body), (77, &ManscdpBody::Presets(presets)));
+    let mut steer = |command| cascade.step(2, message(id(1), ManscdpBody::Ptz(command)));
+    assert_eq!(steer(PtzCommand::SetPreset(3)), [Out::Reply(REQUEST, 403)]);
+    let taken = Out::Command(id(1), ChannelCommand::Steer(PtzCommand::GoToPreset(3)));
+    assert_eq!(steer(PtzCommand::GoToPreset(3)), [Out::Reply(REQUEST, 200), taken]);
 }
 
 #[test]
