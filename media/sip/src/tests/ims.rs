@@ -1,6 +1,7 @@
 //! Lines to an IMS as Chinese carriers run it: a private identity, a domain that no DNS knows, a
 //! service route, reliable early media, and rules about the numbers that may be shown.
 
+use tokio::net::TcpListener;
 use weir_model::directory::{DirectNumbers, Trunk, TrunkFormat, TrunkTransport};
 
 use super::carriers::{ASKS, at, connect, invite, is_proven, outside, peer, state};

@@ -6,6 +6,7 @@ use tokio::sync::Semaphore;
 use super::device::{Device, Hash};
 use super::transport::input::{HubInput, HubMessage};
 use super::*;
+use crate::transport::listen::{ListenerContext, WireRules};
 
 #[tokio::test]
 async fn what_a_forger_sends_in_its_name_does_not_keep_a_speaker_out() {
@@ -102,7 +103,7 @@ async fn connections_that_fill_the_queue_leave_room_for_datagrams() {
     let (hub, mut taken) = mpsc::channel(4);
     let (metrics, limits) = (Arc::default(), SipLimits::default());
     let (permits, stop) = (Arc::new(Semaphore::new(2)), CancellationToken::new());
-    let (clock, rules) = (SteadyClock::new(), crate::transport::listen::WireRules::TELEPHONES);
+    let (clock, rules) = (SteadyClock::new(), WireRules::TELEPHONES);
     let door = ListenerContext { hub, permits, metrics, limits, rules, clock, stop };
     let closed = |flow| HubInput::Closed { flow };
     assert_eq!(door.forward(closed(1)).now_or_never(), Some(Some(())));
