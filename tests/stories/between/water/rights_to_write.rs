@@ -42,6 +42,7 @@ fn allowed(who: &str) -> Result<Vec<&'static str>> {
         "acknowledges" => return Ok(staff.filter(|one| *one != "auditor").collect()),
         "administers" => "commander admin system_admin security_admin auditor",
         "configures" => "commander admin system_admin",
+        "steers" => "commander chief_dispatcher dispatcher site_duty admin system_admin",
         "grants" => "commander admin security_admin",
         "erases" => "commander admin",
         "sets-passwords" => "admin security_admin",

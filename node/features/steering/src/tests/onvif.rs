@@ -1,0 +1,90 @@
+//! An ONVIF camera.
+
+use serde_json::json;
+
+use super::{Bench, DOME, RENEWAL, right};
+use crate::api::onvif::{DESCRIPTIONS, SEARCHES};
+
+const HOST: &str = "127.0.0.1";
+
+#[test]
+fn a_movement_that_is_not_renewed_is_stopped_until_the_camera_confirms() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    camera.state.lock().unwrap().stops_to_fail = 1;
+    let officer = rig.person("hq.officer");
+    officer.post(DOME, json!({ "action": "preset", "preset": "闸门" })).unwrap();
+    assert!(camera.last_body().contains("PresetToken>p1<"));
+    let answer = officer.post(DOME, right()).unwrap();
+    assert_eq!(answer["holder"]["is_you"], true);
+    assert!(camera.last_body().contains("x=\"0.5\" y=\"0\""));
+    rig.advance(RENEWAL);
+    rig.until("it stands", || camera.moves() == ["GotoPreset", "ContinuousMove", "Stop"]);
+    assert_eq!(camera.state.lock().unwrap().stops_to_fail, 0);
+}
+
+#[test]
+fn a_camera_without_relative_moves_steps_by_a_short_movement() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    let step = || rig.person("dispatcher").post(DOME, json!({ "action": "step", "tilt": -100 }));
+    step().unwrap();
+    assert!(camera.last_body().contains("y=\"-0.1\""));
+    camera.state.lock().unwrap().lacks_steps = true;
+    step().unwrap();
+    rig.until("it stands", || camera.moves() == ["RelativeMove", "ContinuousMove", "Stop"]);
+}
+
+#[test]
+fn a_refused_password_is_not_shown_again_for_a_minute() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    camera.state.lock().unwrap().refuses_login = true;
+    let go = || rig.person("dispatcher").post(DOME, json!({ "action": "preset", "preset": "p2" }));
+    for _ in 0..3 {
+        let refused = go().unwrap_err();
+        assert!(refused.status == 502 && refused.detail.contains("refuses the login"));
+    }
+    // Once as a token, and once as a digest.
+    assert_eq!(camera.state.lock().unwrap().logins_shown, 2);
+    camera.state.lock().unwrap().refuses_login = false;
+    rig.advance(RENEWAL * 120);
+    go().unwrap();
+}
+
+#[test]
+fn a_password_that_was_saved_for_another_host_is_not_shown() {
+    let Bench { rig, camera, .. } = &Bench::start("camera.invalid");
+    let refused = rig.person("dispatcher").post(DOME, json!({ "action": "step", "zoom": 9 }));
+    assert!(refused.unwrap_err().detail.contains("wants a login"));
+    let state = camera.state.lock().unwrap();
+    assert_eq!((state.requests, state.logins_shown), (2, 0));
+}
+
+#[test]
+fn presets_are_listed_by_their_names_in_the_directory_and_saved_by_an_administrator() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    let (path, wanted) = ("/api/v1/cameras/dome/presets", json!({ "name": "溢洪道" }));
+    let listed = json!([{ "token": "p1", "name": "闸门" }, { "token": "p2", "name": "p2" }]);
+    assert_eq!(rig.person("r3.officer").get(path).unwrap()["presets"], listed);
+    assert_eq!(rig.person("dispatcher").post(path, wanted.clone()).unwrap_err().status, 403);
+    assert_eq!(rig.person("admin").post(path, wanted).unwrap()["token"], "p3");
+    assert!(camera.last_body().contains("PresetName>溢洪道<"));
+}
+
+#[test]
+fn a_description_becomes_an_entry_that_the_directory_takes() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    let (admin, address) = (rig.person("admin"), camera.address.to_string());
+    let asked = |user: &str| json!({ "site": "HQ", "address": address, "user": user });
+    assert_eq!(rig.person("dispatcher").post(DESCRIPTIONS, asked("")).unwrap_err().status, 403);
+    assert_eq!(admin.post(DESCRIPTIONS, asked("other")).unwrap_err().status, 502);
+    assert_eq!(admin.post(DESCRIPTIONS, asked("a\nb")).unwrap_err().status, 400);
+    assert_eq!(admin.post(SEARCHES, json!({ "site": "R3" })).unwrap_err().status, 503);
+
+    let described = admin.post(DESCRIPTIONS, asked("viewer")).unwrap();
+    let (described, id) = (serde_json::from_value(described).unwrap(), "new".parse().unwrap());
+    rig.apply(&crate::cli::onvif::entries(&described, "HQ", &id));
+    let directory = rig.core.directory();
+    let (listed, settings) = (&directory.cameras[&id], directory.camera_settings("new"));
+    assert_eq!((&*listed.name, &listed.url), ("闸\"门", &format!("rtsp://{address}/main")));
+    assert_eq!(settings.second_url, Some(format!("rtsp://{address}/sub")));
+    assert_eq!((settings.onvif_profile.as_deref(), settings.presets.len()), (Some("main"), 2));
+}
