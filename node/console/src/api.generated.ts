@@ -601,6 +601,8 @@ export interface components {
             /** @description Present where it is a mobile that was given a link, and no camera of the directory. */
             is_field_unit?: boolean;
             name: string;
+            /** @description What to set at a camera whose picture comes in, such as a sound that is understood. */
+            remark?: components["schemas"]["BilingualText"];
             said: components["schemas"]["BilingualText"] | null;
             site: string;
             /** @description The codec of its sound, while there is any. */
@@ -616,10 +618,23 @@ export interface components {
         };
         /** @enum {string} */
         CameraCodecWord: "h264" | "h265" | "jpeg" | "opus" | "g711" | "aac" | "vp8";
+        CameraLoudspeaker: {
+            id: string;
+            may_talk: boolean;
+        };
+        CameraLoudspeakers: {
+            cameras: components["schemas"]["CameraLoudspeaker"][];
+        };
         /** @enum {string} */
         CameraStateWord: "idle" | "connecting" | "moving" | "still" | "no_room" | "lost" | "camera" | "refused" | "no_way" | "no_such_camera";
         /** @enum {string} */
         CameraStepWord: "directory" | "link" | "connect" | "sign_in" | "request" | "receive" | "unpack" | "process";
+        CameraTalk: {
+            /** @description Any telephone of any site reaches the loudspeaker by this number, once. */
+            dial: string;
+            /** @description It must be dialled within this time. */
+            valid_ms: number;
+        };
         /** @enum {string} */
         CameraWayWord: "direct" | "other_stream" | "transcoded" | "stills";
         CamerasAnswer: {
@@ -1388,6 +1403,14 @@ export interface components {
             /** @description At this node. */
             used_bytes: number;
         };
+        FootagePins: {
+            /** @description With `false` the incident's footage goes by age and quota, like any other. */
+            is_pinned: boolean;
+        };
+        FootagePinsInput: {
+            /** @description With `false` the incident's footage goes by age and quota, like any other. */
+            is_pinned: boolean;
+        };
         FootageRequestChange: {
             /** @description From now on, at most 720. With 0 it stops, unless an event goes on. */
             minutes: number;
@@ -1566,6 +1589,121 @@ export interface components {
             /** Format: double */
             value: number;
         };
+        GbAdoptedChannel: {
+            camera: string;
+            channel: string;
+            /** @description False for a channel that was a camera already; that camera stays as it is. */
+            is_new: boolean;
+        };
+        GbAdoption: {
+            cameras: components["schemas"]["GbAdoptedChannel"][];
+        };
+        GbAdoptionRequest: {
+            /** @description Up to 500. Either all are adopted, or none. */
+            channels: components["schemas"]["GbChosenChannel"][];
+            site: string;
+        };
+        /** @description How the last query of a catalogue ended. */
+        GbCatalog: {
+            at_ms: number;
+            is_whole: boolean;
+            received: number;
+            /** @description What the device has announced. */
+            total: number | null;
+        };
+        GbChannel: {
+            /** @description Where it is installed, in words. */
+            address: string;
+            /** @description The camera that it was adopted as. */
+            camera: string | null;
+            /** @description It is no folder, alarm contact or sound channel, so it can become a camera. */
+            has_picture: boolean;
+            id: string;
+            /** @description The device no longer lists it. */
+            is_absent: boolean;
+            is_folder: boolean;
+            /** @description Absent where the device does not say. It is false while the device is offline. */
+            is_online: boolean | null;
+            manufacturer: string;
+            model: string;
+            name: string;
+            parent: string | null;
+            place: [
+                number,
+                number
+            ] | null;
+            steers: boolean;
+        };
+        GbChannels: {
+            channels: components["schemas"]["GbChannel"][];
+            /** @description The `after` of the next page. */
+            next: string | null;
+            /** @description The channels that match, on all pages. */
+            total: number;
+        };
+        GbChosenChannel: {
+            /** @description By default `gb-CHANNEL`, or `gb-DEVICE-CHANNEL` where that is taken. */
+            camera?: string | null;
+            id: string;
+            /** @description By default the name in the catalogue. */
+            name?: string | null;
+        };
+        GbDevice: {
+            absent_channels: number;
+            /** @description Where it last registered from. */
+            address: string | null;
+            /** @description Cameras of the directory that are its channels. */
+            cameras: number;
+            catalog: components["schemas"]["GbCatalog"] | null;
+            /** @description All that it has ever listed. */
+            channels: number;
+            firmware: string;
+            has_password: boolean;
+            id: string;
+            manufacturer: string;
+            model: string;
+            name: string;
+            /** @description When it came or went, if that was after the node's start. */
+            since_ms: number | null;
+            state: components["schemas"]["GbDeviceState"];
+            transport: components["schemas"]["GbSipTransport"] | null;
+            /** @description What is wrong, and what to do. An online device may have a fault too. */
+            why: components["schemas"]["BilingualText"] | null;
+        };
+        /** @enum {string} */
+        GbDeviceState: "online" | "offline" | "never_seen";
+        GbDevices: {
+            devices: components["schemas"]["GbDevice"][];
+            /** @description Those that were turned away in the last hour, the latest first. */
+            knocking: components["schemas"]["KnockingDevice"][];
+            /** @description Whether the reader may adopt channels and ask for catalogues. */
+            may_manage: boolean;
+            /** @description The `after` of the next page. */
+            next: string | null;
+            /** @description How many of them are online. */
+            online: number;
+            /** @description Absent where the file of the site's node has no `[gb28181]`. */
+            platform: components["schemas"]["GbPlatform"] | null;
+            site: string;
+            /** @description The listed devices that match, on all pages. */
+            total: number;
+        };
+        /** @enum {string} */
+        GbKnockReason: "not_listed" | "no_password" | "wrong_password";
+        /** @description What is typed into a device as its SIP server. */
+        GbPlatform: {
+            announced: string | null;
+            /** @description Why the port is not open. */
+            fault: components["schemas"]["BilingualText"] | null;
+            id: string;
+            listen: string;
+            realm: string;
+        };
+        GbRefreshRequest: {
+            site: string;
+        };
+        /** @enum {string} */
+        GbSipTransport: "udp" | "tcp";
         HandOverAnswer: {
             /** @description What was open at the first signature. */
             items: components["schemas"]["OpenItem"][] | null;
@@ -1960,6 +2098,16 @@ export interface components {
         KitsAnswer: {
             kits: components["schemas"]["Kit"][];
             may_manage: boolean;
+        };
+        /** @description A registration that was refused. Nothing in it is proven. */
+        KnockingDevice: {
+            address: string;
+            /** @description Its User-Agent. */
+            agent: string;
+            count: number;
+            id: string;
+            last_ms: number;
+            reason: components["schemas"]["GbKnockReason"];
         };
         /** @enum {string} */
         Lang: "zh-CN" | "en";
@@ -2591,6 +2739,59 @@ export interface components {
         };
         /** @enum {string} */
         OnTimeout: "proceed" | "abort";
+        /** @description A lens, or a recorder's channel: one camera of the directory. */
+        OnvifChannel: {
+            /** @description As the camera says; older ones call H.265 `H264`. */
+            codec: string;
+            has_sound: boolean;
+            height: number | null;
+            name: string;
+            /** @description The first 32. */
+            presets: components["schemas"]["SteeringPreset"][];
+            /** @description For the directory's `onvif_profile`. */
+            profile: string;
+            second_url: string | null;
+            source: string;
+            steers: boolean;
+            url: string;
+            width: number | null;
+        };
+        OnvifDescription: {
+            /** @description For the directory's `onvif`. */
+            address: string;
+            channels: components["schemas"]["OnvifChannel"][];
+            /**
+             * Format: int64
+             * @description How far its clock is ahead of the node's.
+             */
+            clock_ahead_s: number | null;
+            firmware: string;
+            maker: string;
+            model: string;
+            remarks: components["schemas"]["BilingualText"][];
+            serial: string;
+        };
+        OnvifDescriptionRequest: {
+            /** @description A host, a host and a port, or the whole address of the device service. */
+            address: string;
+            password?: string | null;
+            site: string;
+            user?: string | null;
+        };
+        OnvifFound: {
+            /** @description Its device service. */
+            address: string;
+            /** @description A camera of the site's directory on the same host. */
+            camera: string | null;
+            hardware: string;
+            name: string;
+        };
+        OnvifSearch: {
+            cameras: components["schemas"]["OnvifFound"][];
+        };
+        OnvifSearchRequest: {
+            site: string;
+        };
         OpenAsked: {
             /**
              * @description The key that whoever is rung joins with.
@@ -3648,6 +3849,15 @@ export interface components {
         };
         /** @enum {string} */
         RunEnding: "completed" | "declined" | "unanswered" | "aborted" | "superseded" | "plan-gone";
+        SavePresetRequest: {
+            /** @description As in the requests that steer. */
+            console?: string | null;
+            /** @description An ONVIF camera keeps it. GB/T 28181 knows only numbers: name those in the directory. */
+            name: string;
+            sequence?: number | null;
+            /** @description The preset to overwrite. Without it a free one is taken. */
+            token?: string | null;
+        };
         SealAnswer: {
             from_ms: number;
             sha256: string;
@@ -4100,6 +4310,68 @@ export interface components {
             stopped: string | null;
             term: number;
             version: string;
+        };
+        /** @enum {string} */
+        SteerAction: "move" | "step" | "preset" | "stop" | "release";
+        SteerRequest: {
+            action: components["schemas"]["SteerAction"];
+            /** @description Tells one person's windows apart: up to 40 letters, digits and hyphens. */
+            console?: string | null;
+            /**
+             * Format: int32
+             * @description Percent of the greatest speed or step, -100 to 100: to the right.
+             */
+            pan?: number | null;
+            /** @description The name of a preset of the directory, or else a token. */
+            preset?: string | null;
+            /** @description Rises with each request of a console, so that one that was overtaken is refused. */
+            sequence?: number | null;
+            /**
+             * Format: int32
+             * @description Upwards.
+             */
+            tilt?: number | null;
+            /**
+             * Format: int32
+             * @description Closer.
+             */
+            zoom?: number | null;
+        };
+        SteerableCamera: {
+            id: string;
+            may_save: boolean;
+            may_steer: boolean;
+            /** @description Those that the directory names. */
+            presets: components["schemas"]["SteeringPreset"][];
+            /** @description A satellite lies between this node and the camera, so `move` is refused. */
+            steps_only: boolean;
+        };
+        SteerableCameras: {
+            cameras: components["schemas"]["SteerableCamera"][];
+        };
+        SteeringHolder: {
+            is_you: boolean;
+            /** @description Then the camera is free, unless the holder steers again. */
+            left_ms: number;
+            name: string;
+            rank: components["schemas"]["SteeringRank"];
+        };
+        SteeringPreset: {
+            name: string;
+            /** @description The camera's own word for it; 1 to 255 in GB/T 28181. */
+            token: string;
+        };
+        SteeringPresets: {
+            /** @description Those that the directory names, then the camera's others. */
+            presets: components["schemas"]["SteeringPreset"][];
+            /** @description Why the camera's own list is missing. */
+            said: components["schemas"]["BilingualText"] | null;
+        };
+        /** @enum {string} */
+        SteeringRank: "upper_platform" | "operator" | "alarm" | "commander";
+        SteeringState: {
+            holder: components["schemas"]["SteeringHolder"] | null;
+            steps_only: boolean;
         };
         Step: {
             /** @description The name of who has answered it. */
@@ -4584,6 +4856,43 @@ export interface components {
         Uploaded: {
             sha256: string;
         };
+        UpperPlatformStatus: {
+            address: string;
+            /** @description The cameras that are offered to it. */
+            channels: number;
+            id: string;
+            name: string;
+            /** @description Why it is not registered; while it is, the last of the platform's requests that failed. */
+            problem: components["schemas"]["BilingualText"] | null;
+            /** @description When it came into this state. */
+            since_ms: number | null;
+            /** @description The site that registers there. */
+            site: string;
+            state: components["schemas"]["UpperState"];
+            streams: components["schemas"]["UpperStream"][];
+        };
+        UpperPlatforms: {
+            platforms: components["schemas"]["UpperPlatformStatus"][];
+        };
+        /**
+         * @description It travels between nodes, so variants are only added at the end.
+         *     - `failed`: It is tried again within a minute.
+         *     - `off`: The site's node has no `[gb28181]`.
+         *     - `unknown`: The site does not answer.
+         * @enum {string}
+         */
+        UpperState: "registering" | "registered" | "failed" | "off" | "unknown";
+        /** @description A picture that is being sent. */
+        UpperStream: {
+            camera: string;
+            channel: string;
+            sent_bytes: number;
+            since_ms: number;
+            to: string;
+            transport: components["schemas"]["UpperTransport"];
+        };
+        /** @enum {string} */
+        UpperTransport: "udp" | "tcp";
         Verified: {
             /** @description What is wrong, and where. */
             broken: string | null;

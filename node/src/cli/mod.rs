@@ -169,6 +169,20 @@ commands! {
     /// Cameras and their state / 摄像机
     #[command(subcommand)]
     Camera(args: CameraCommand) => ask(camera::run(args)),
+    /// Turn cameras, and their presets / 云台控制与预置位
+    #[command(subcommand)]
+    Steer(args: weir_steering::cli::SteerCommandLine) => ask(weir_steering::cli::run_steer(args)),
+    /// Find ONVIF cameras and their addresses / 搜索 ONVIF 摄像机
+    #[command(subcommand)]
+    Onvif(args: weir_steering::cli::OnvifCommand) => ask(weir_steering::cli::run_onvif(args)),
+    /// GB/T 28181 devices and their channels / 国标设备与通道
+    #[command(subcommand)]
+    Gb(args: weir_platforms::devices::cli::GbCommand) =>
+        ask(weir_platforms::devices::cli::run(args)),
+    /// Upper GB/T 28181 platforms / 国标上级平台
+    #[command(subcommand)]
+    Upper(args: weir_platforms::upper::cli::UpperCommand) =>
+        ask(weir_platforms::upper::cli::run(args)),
     /// What cameras have recorded / 录像
     #[command(subcommand)]
     Footage(args: weir_footage::cli::FootageCommand) => ask(weir_footage::cli::run(args)),

@@ -103,6 +103,18 @@ node::of_features! {
         water.water.clone(),
         Arc::new(services.people),
     ),
+    steering: weir_steering::feature::SteeringFeature =
+        weir_steering::SteeringApi::new(core.clone(), cameras.video.clone()),
+    platforms: weir_platforms::devices::DevicesFeature = weir_platforms::devices::Platforms::new(
+        core,
+        cameras.video.clone(),
+        tracks.clone(),
+        &steering,
+    ),
+    uppers: weir_platforms::upper::UpperFeature =
+        weir_platforms::upper::Uppers::new(&platforms, &steering),
+    camera_talk: weir_platforms::talk::CameraTalkFeature =
+        weir_platforms::talk::Loudspeakers::new(&platforms, &exchange),
     web: WebFeature = SiteMirrors::new(core),
 }
 

@@ -1,15 +1,18 @@
 //! Logins and push keys of the site's cameras, from a file that is read again whenever it is
 //! saved. The directory holds a camera's address, and whoever may edit it could have the password
 //! sent anywhere; so each password is sent only to the host that it was saved for. Where the file
-//! names no host, that is the one in the directory at that time.
+//! names no host, that is the one in the directory at that time. The file also has the passwords of
+//! GB/T 28181 devices and upper platforms, which no camera is ever sent.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
 use weir_core::config::Config;
 use weir_core::text_file;
 use weir_model::id::{CameraId, Hash};
@@ -21,6 +24,9 @@ const FILE_BYTES: u64 = 1 << 20;
 /// As `host`: whatever host the directory names.
 const ANY_HOST: &str = "*";
 const KEY_LENGTH_MIN: usize = 16;
+/// The table for all GB/T 28181 devices that have none of their own.
+const EVERY_DEVICE: &str = "gb28181";
+const UPPER_PREFIX: &str = "upper-";
 
 #[derive(Clone)]
 struct Credentials {
@@ -46,7 +52,12 @@ enum CameraSecret {
     Login(Credentials),
     /// What a device that pushes must show.
     Key(String),
+    /// For GB/T 28181, where the user is an id. Its `user` is empty.
+    Password(Credentials),
 }
+
+/// Picks the credentials of one kind.
+type CredentialsOf = fn(&CameraSecret) -> Option<&Credentials>;
 
 impl TryFrom<SecretTable> for CameraSecret {
     type Error = &'static str;
@@ -66,6 +77,11 @@ impl TryFrom<SecretTable> for CameraSecret {
             {
                 Ok(Self::Key(key))
             }
+            SecretTable { user: None, password: Some(password), host, key: None }
+                if !password.is_empty() =>
+            {
+                Ok(Self::Password(Credentials { user: String::new(), password, host }))
+            }
             _ => Err("neither a login nor a key"),
         }
     }
@@ -75,8 +91,24 @@ impl CameraSecret {
     fn login(&self) -> Option<&Credentials> {
         match self {
             Self::Login(login) => Some(login),
-            Self::Key(_) => None,
+            Self::Key(_) | Self::Password(_) => None,
         }
+    }
+
+    fn password(&self) -> Option<&Credentials> {
+        match self {
+            Self::Password(password) => Some(password),
+            Self::Key(_) | Self::Login(_) => None,
+        }
+    }
+
+    /// A camera needs a user too, and a device's password is sent to no host.
+    fn fits(&self, name: &str) -> bool {
+        let is_id = name.len() == 20 && name.bytes().all(|byte| byte.is_ascii_digit());
+        self.password().is_none_or(|one| {
+            name.starts_with(UPPER_PREFIX)
+                || (one.host.is_none() && (is_id || name == EVERY_DEVICE))
+        })
     }
 }
 
@@ -126,6 +158,7 @@ pub(crate) struct CameraPasswords {
     file: Option<PathBuf>,
     hosts: PathBuf,
     known: Arc<Mutex<PasswordFileState>>,
+    saved: watch::Sender<()>,
 }
 
 impl CameraPasswords {
@@ -141,7 +174,7 @@ impl CameraPasswords {
             known.was_never_read = true;
             known.take(read(file));
         }
-        Self { file, hosts, known: Arc::new(Mutex::new(known)) }
+        Self { file, hosts, known: Arc::new(Mutex::new(known)), saved: watch::Sender::new(()) }
     }
 
     fn known(&self) -> MutexGuard<'_, PasswordFileState> {
@@ -150,9 +183,29 @@ impl CameraPasswords {
 
     /// What may be sent to a camera at this address.
     pub(crate) fn of(&self, camera: &CameraId, url: &str) -> CameraLogin {
+        self.for_host(camera, url, CameraSecret::login)
+    }
+
+    pub(crate) fn of_device(&self, id: &str) -> Option<String> {
+        let known = self.known();
+        let password = |name: &str| known.entries.get(name)?.password();
+        password(id).or_else(|| password(EVERY_DEVICE)).map(|one| one.password.clone())
+    }
+
+    pub(crate) fn of_upper(&self, id: &str, address: SocketAddr) -> Option<String> {
+        let name = CameraId::new(format!("{UPPER_PREFIX}{id}")).ok()?;
+        let allowed = self.for_host(&name, &format!("rtsp://{address}/"), CameraSecret::password);
+        allowed.login.map(|(_, password)| password)
+    }
+
+    pub(crate) fn changes(&self) -> watch::Receiver<()> {
+        self.saved.subscribe()
+    }
+
+    fn for_host(&self, camera: &CameraId, url: &str, pick: CredentialsOf) -> CameraLogin {
         let mut known = self.known();
-        known.save_host(camera, url);
-        let entry = known.entries.get(camera).and_then(CameraSecret::login);
+        known.save_host(camera, url, pick);
+        let entry = known.entries.get(camera).and_then(pick);
         let (Some(entry), Some(host)) = (entry, host_of(url)) else {
             return CameraLogin::default();
         };
@@ -168,7 +221,7 @@ impl CameraPasswords {
     pub(crate) fn push_key(&self, camera: &CameraId) -> Option<String> {
         match self.known().entries.get(camera)? {
             CameraSecret::Key(key) => Some(key.clone()),
-            CameraSecret::Login(_) => None,
+            CameraSecret::Login(_) | CameraSecret::Password(_) => None,
         }
     }
 
@@ -191,7 +244,8 @@ impl CameraPasswords {
         }
         let PasswordFileState { entries, hosts, was_never_read, .. } = &mut *known;
         hosts.cameras.retain(|camera, _| *was_never_read || entries.contains_key(camera));
-        cameras.iter().for_each(|(camera, url)| known.save_host(camera, url));
+        cameras.iter().for_each(|(camera, url)| known.save_host(camera, url, CameraSecret::login));
+        self.saved.send_if_modified(|()| saved);
         if std::mem::take(&mut known.is_new) {
             let hosts = known.hosts.clone();
             drop(known);
@@ -242,11 +296,13 @@ impl PasswordFileState {
     }
 
     /// A password belongs to the first address that it is seen with.
-    fn save_host(&mut self, camera: &CameraId, url: &str) {
-        if self.was_never_read {
+    fn save_host(&mut self, camera: &CameraId, url: &str, pick: CredentialsOf) {
+        let secret = self.entries.get(camera);
+        let entry = secret.and_then(pick);
+        // A camera with the name of a platform's table must not undo that table's host.
+        if self.was_never_read || (secret.is_some() && entry.is_none()) {
             return;
         }
-        let entry = self.entries.get(camera).and_then(CameraSecret::login);
         let Some(entry) = entry.filter(|entry| entry.host.is_none()) else {
             self.is_new |= self.hosts.cameras.remove(camera).is_some();
             return;
@@ -308,8 +364,13 @@ fn read(path: &Path) -> anyhow::Result<Entries> {
     );
     let text = text_file::read(path)?;
     let parsed: Result<Entries, toml::de::Error> = toml::from_str(&text);
-    parsed.map_err(|error| {
-        let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+    let parsed = parsed.map_err(|error| error.span().map(|span| span.start)).and_then(|entries| {
+        let unfit = entries.iter().find(|(name, secret)| !secret.fits(name.as_str()));
+        let at = unfit.map(|(name, _)| text.find(name.as_str()));
+        at.map_or(Ok(entries), Err)
+    });
+    parsed.map_err(|at| {
+        let before = at.and_then(|at| text.get(..at)).unwrap_or_default();
         let line = 1 + before.matches('\n').count();
         let written = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
         let (zh, en) = match written.contains('\\') || written.matches('"').count() > 2 {
@@ -318,9 +379,11 @@ fn read(path: &Path) -> anyhow::Result<Entries> {
                 "put a password with \\ or \" into single quotes",
             ),
             false => (
-                "每个摄像机写一节 [编号]，含 user 和 password，可加 host；推流设备只写 key，用 weir camera key 生成",
+                "每个摄像机写一节 [编号]，含 user 和 password，可加 host；推流设备只写 key，用 weir camera key 生成；\
+                 国标设备和上级平台只写 password",
                 "write a table [ID] a camera with user and password, and host where you like; a \
-                 device that pushes has only a key, which weir camera key makes",
+                 device that pushes has only a key, which weir camera key makes; a GB/T 28181 \
+                 device or upper platform has only a password",
             ),
         };
         anyhow::anyhow!(text!(

@@ -145,3 +145,30 @@ fn a_node_starts_without_its_passwords_and_later_sends_them_nowhere_else() {
 fn the_file_reads_as_it_was_written() {
     record_samples::read_json::<SavedHosts>("camera-hosts");
 }
+
+#[test]
+fn passwords_of_devices_and_platforms_are_sent_to_no_camera() {
+    let (mut site, own) = (Site::new("gb-passwords"), "34020000001320000001");
+    site.save(&format!(
+        "user = 'a'\npassword = '1'\n[{own}]\npassword = 'own'\n[gb28181]\npassword = 'all'\n\
+         [upper-city]\npassword = 'up'"
+    ));
+    let passwords = site.open();
+    assert_eq!(passwords.of_device(own).unwrap(), "own");
+    assert_eq!(passwords.of_device("34020000001320000002").unwrap(), "all");
+    let upper = |address: &str| passwords.of_upper("city", address.parse().unwrap());
+    assert_eq!(upper("10.0.0.9:5060").unwrap(), "up");
+
+    for name in [own, "gb28181", "upper-city"] {
+        let camera = CameraId::new(name).unwrap();
+        passwords.reload(&[(camera.clone(), NEW.into())]);
+        assert_eq!(passwords.of(&camera, NEW), CameraLogin::default());
+    }
+    assert_eq!(upper("10.0.0.66:5060"), None);
+    assert_eq!(upper("10.0.0.9:5070").unwrap(), "up");
+
+    site.save("password = 'a camera needs a user'");
+    let refused = check(&site.folder.join("cameras.toml")).unwrap_err().to_string();
+    assert!(refused.contains("line 2"), "{refused}");
+    std::fs::remove_dir_all(&site.folder).unwrap();
+}

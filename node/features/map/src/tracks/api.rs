@@ -33,7 +33,8 @@ type Receipt = Result<Json<TrackerReceipt>, Problem>;
 pub(super) enum NewTracker {
     /// `document` says where the consent that the person has signed is filed.
     Person { person: PersonId, document: String },
-    /// `terminal` is the number (终端手机号) of a JT/T 808 terminal. Without one, an app reports.
+    /// `terminal` is the number (终端手机号) of a JT/T 808 terminal, or the id of a GB/T 28181
+    /// device or channel. Without one, an app reports.
     Vehicle { name: String, terminal: Option<String> },
 }
 

@@ -38,7 +38,7 @@ pub enum TrackerCommand {
         target: Target,
         /// Its name or number plate / 名称或车牌
         name: String,
-        /// The number of its JT/T 808 terminal / 车载终端的终端手机号
+        /// Its JT/T 808 number or GB/T 28181 id / 车载终端的终端手机号或国标编号
         #[arg(long, value_name = "NUMBER")]
         terminal: Option<String>,
     },

@@ -3,6 +3,7 @@
 
 mod api;
 pub mod cli;
+mod device;
 mod feature;
 pub mod jt808;
 mod listeners;

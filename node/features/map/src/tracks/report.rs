@@ -104,6 +104,6 @@ impl DeviceClock {
 }
 
 /// Reads a time without a zone as Beijing time.
-pub(super) fn from_beijing(time: chrono::NaiveDateTime) -> Option<WallMs> {
+pub fn from_beijing(time: chrono::NaiveDateTime) -> Option<WallMs> {
     u64::try_from(time.and_utc().timestamp_millis() - 8 * 3_600_000).ok().map(WallMs)
 }

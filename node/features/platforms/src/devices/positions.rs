@@ -1,0 +1,47 @@
+//! Positions of devices go to the map's trackers, where duty decides whether they are kept.
+
+use std::sync::Arc;
+
+use chrono::NaiveDateTime;
+use tokio::sync::mpsc;
+use weir_gb28181::manscdp::MobilePosition;
+use weir_gb28181::platform::ChannelKey;
+use weir_map::tracks::report::{Fix, FixTime, PositionReport, from_beijing};
+use weir_model::directory::GbGrid;
+use weir_model::geo::Point;
+
+use super::listing::on_map;
+use super::state::Platforms;
+
+pub(super) async fn run(
+    platforms: Arc<Platforms>,
+    mut reported: mpsc::Receiver<(ChannelKey, MobilePosition)>,
+) {
+    while let Some((ChannelKey { device, channel }, position)) = reported.recv().await {
+        let Some(grid) = platforms.listing().devices.get(&device).map(|one| one.grid) else {
+            continue;
+        };
+        // Makers ship one channel id in every device, so the device's own id goes first.
+        let own = (!device.is_folder()).then_some(device);
+        let listed = platforms.channels_of(device).contains_key(&channel).then_some(channel);
+        let ids: Vec<String> = own.into_iter().chain(listed).map(|id| id.to_string()).collect();
+        platforms.tracks.take_from_device(&ids, report(&position, grid)).await;
+    }
+}
+
+pub(super) fn report(position: &MobilePosition, grid: GbGrid) -> PositionReport {
+    let at = position.place.and_then(|place| Point::new(place.longitude, place.latitude));
+    let is_approximate = grid == GbGrid::Gcj02;
+    let fix = at.map(|at| Fix { at: on_map(at, grid), accuracy_m: None, is_approximate });
+    PositionReport { fix, time: fix_time(position.time.trim()), is_sos: false }
+}
+
+/// The standard's times have no zone. What follows the seconds is left out.
+fn fix_time(written: &str) -> FixTime {
+    if written.is_empty() {
+        return FixTime::Ago(0);
+    }
+    let written = written.replacen(' ', "T", 1);
+    let time = NaiveDateTime::parse_and_remainder(&written, "%Y-%m-%dT%H:%M:%S").ok();
+    time.and_then(|(time, _)| from_beijing(time)).map_or(FixTime::Unreadable, FixTime::At)
+}
