@@ -5,6 +5,7 @@ mod field;
 mod links;
 mod mp4;
 mod pushing;
+mod secrets;
 mod start;
 
 use std::collections::BTreeMap;
@@ -33,6 +34,7 @@ use weir_video::{
 
 use self::field::FieldSources;
 pub use self::field::{FieldDemand, FieldSource};
+use crate::passwords::CameraPasswords;
 
 /// Whoever asked for a still looks at the camera so long.
 const STILL_LOOK_DURATION: Duration = Duration::from_secs(20);
@@ -122,6 +124,7 @@ pub struct NodeVideo {
     viewers: Option<Viewers>,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,
     field: Arc<FieldSources>,
+    passwords: CameraPasswords,
     sites: Sites,
     tasks: TaskTracker,
     stop: CancellationToken,
@@ -141,7 +144,7 @@ impl NodeVideo {
         };
         let is_near = |node| state.level() >= THIRD_LEVEL && self.sites.dish(node).is_none();
         Ok(!known.pushes()
-            && state.directory.camera_settings(camera.as_str()).second_url.is_some()
+            && state.directory.camera_settings(camera.as_str()).has_second_stream()
             && (known.site == self.sites.own
                 || self.sites.peers()(&known.site).is_some_and(is_near)))
     }

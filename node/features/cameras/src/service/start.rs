@@ -13,9 +13,11 @@ use weir_core::config::Config;
 use weir_core::sites::Sites;
 use weir_core::wakeup::next_tick;
 use weir_model::format::THIRD_LEVEL;
-use weir_model::id::CameraId;
+use weir_model::id::{CameraId, SiteId};
 use weir_model::text;
-use weir_video::camera::{CameraAddress, CameraWorkers, PushKeyOf, RtspAddress, WorkerProgram};
+use weir_video::camera::{
+    CameraAddress, CameraWorkers, InvitedAddress, PushKeyOf, RtspAddress, WorkerProgram,
+};
 use weir_video::webrtc::{ViewerLimits, Viewers};
 use weir_video::{CameraOf, CameraSource, VideoParts, Videos};
 
@@ -80,6 +82,7 @@ impl NodeVideo {
             viewers: viewers.transpose()?,
             open: Arc::default(),
             field,
+            passwords: passwords.clone(),
             sites: sites.clone(),
             tasks: tasks.clone(),
             stop: stop.clone(),
@@ -137,12 +140,15 @@ async fn workers(config: &Config) -> anyhow::Result<CameraWorkers> {
     Ok(CameraWorkers { unpacker, converter })
 }
 
-/// A field unit sends to the one node of its site that serves devices.
-fn field_source(sites: &Sites, field: &FieldSources, camera: &CameraId) -> Option<CameraSource> {
-    let site = field.open_at(camera)?;
+/// Field units and GB/T 28181 devices send to the one node of their site that serves devices.
+fn at_serving_node(sites: &Sites, site: SiteId, address: CameraAddress) -> CameraSource {
     let is_elsewhere = site == sites.own && !sites.has_devices();
     let receiver = sites.peers()(&site).filter(|node| is_elsewhere && *node != sites.me);
-    Some(CameraSource { site, receiver, address: CameraAddress::Push(camera.clone()) })
+    CameraSource { site, receiver, address }
+}
+
+fn field_source(sites: &Sites, field: &FieldSources, camera: &CameraId) -> Option<CameraSource> {
+    Some(at_serving_node(sites, field.open_at(camera)?, CameraAddress::Push(camera.clone())))
 }
 
 /// What the directory and the node's own file say of a camera's stream.
@@ -157,6 +163,14 @@ fn sources(sites: &Sites, passwords: CameraPasswords, field: Arc<FieldSources>) 
         if known.pushes() {
             let address = CameraAddress::Push(camera.clone());
             return (!feed.is_second).then_some(CameraSource { site, receiver: None, address });
+        }
+        if let Some(gb) = known.gb_channel() {
+            let (device, channel) = (gb.device.to_string(), gb.channel.to_string());
+            let address = InvitedAddress { device, channel, is_second: feed.is_second };
+            let has_stream = !feed.is_second
+                || view.state.directory.camera_settings(camera.as_str()).has_second_stream();
+            return has_stream
+                .then(|| at_serving_node(&sites, site, CameraAddress::Invited(address)));
         }
         let login =
             |url| if site == own { passwords.of(camera, url) } else { CameraLogin::default() };
