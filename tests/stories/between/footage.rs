@@ -4,6 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use hyper::StatusCode;
 use serde_json::Value;
+use weir_consensus::blob::BlobName;
 use weir_model::id::Hash;
 use weir_tests::camera::{Camera, CameraOptions};
 use weir_tests::cluster::Cluster;
