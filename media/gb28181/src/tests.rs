@@ -94,7 +94,7 @@ const KEY_FRAME: &[u8] = b"\0\0\0\x01\x67\x42\xc0\x0a\xda\x7b\x01\x10\0\0\0\x01\
     \0\0\0\x01\x65\x88";
 
 #[test]
-fn a_stream_without_a_map_is_known_by_its_parameter_sets() {
+fn a_stream_without_a_map_and_with_shifted_headers_is_read() {
     let tracks = vec![RtpTrack { codec: RtpCodec::Ps, clock: 90_000, config: None }];
     let mut reader = SourceUnpacker::new(&SourceFormat::Rtp { tracks, is_ordered: true });
     let mut muxer = PsMuxer::new(&[UnitCodec::H264]).unwrap();
@@ -104,6 +104,10 @@ fn a_stream_without_a_map_is_known_by_its_parameter_sets() {
         let mut pack = muxer.pack(UnitCodec::H264, true, index * 3_600, KEY_FRAME).unwrap();
         let map = pack.windows(4).position(|code| code == [0, 0, 1, 0xbc]).unwrap();
         pack[map + 3] = 0xbb;
+        let pes = pack.windows(4).position(|code| code == [0, 0, 1, 0xe0]).unwrap();
+        let time = pack.split_off(pes)[9..14].to_vec();
+        let head = [0, 0, 1, 0xe0, 0, 13 + KEY_FRAME.len() as u8, 0xc0, 10];
+        pack.extend([&head[..], &time, &time, &[0], KEY_FRAME].concat());
         for packet in packer.program(index * 3_600, &pack) {
             read.extend(reader.take(index * 40_000_000, 0, &packet));
         }

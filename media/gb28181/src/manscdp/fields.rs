@@ -48,6 +48,20 @@ fn before_end_tag(bytes: &[u8]) -> &[u8] {
     if value.contains(&b'<') { &[] } else { value }
 }
 
+/// Some devices write `<Notify CmdType="Keepalive" SN="1">` for these two elements.
+fn root_attributes<'a>(element: &str, tag: &'a [u8]) -> Vec<Field<'a>> {
+    if !ROOTS.contains(&element) {
+        return Vec::new();
+    }
+    let pieces: Vec<&[u8]> = tag.split(|byte| matches!(*byte, b'"' | b'\'')).collect();
+    let attribute = |&[before, value]: &[&'a [u8]; 2]| {
+        let word = before.strip_suffix(b"=")?.rsplit(u8::is_ascii_whitespace).next()?;
+        let name = ["CmdType", "SN"].into_iter().find(|name| name.as_bytes() == word)?;
+        Some(Field { name, value })
+    };
+    pieces.as_chunks().0.iter().filter_map(attribute).collect()
+}
+
 pub(super) fn scan(body: &[u8]) -> Vec<Field<'_>> {
     let names: Vec<&'static str> = NAMES.split(' ').collect();
     let mut fields = Vec::new();
@@ -60,8 +74,10 @@ pub(super) fn scan(body: &[u8]) -> Vec<Field<'_>> {
             let value = if is_closed { value } else { before_end_tag(value) };
             fields.push(Field { name, value });
         }
-        if tag.is_empty {
+        let attributes = root_attributes(tag.name, &body[at..at + tag.length]);
+        if tag.is_empty || !attributes.is_empty() {
             fields.push(Field { name: tag.name, value: &[] });
+            fields.extend(attributes);
         } else if !tag.is_end {
             open = Some((tag.name, at + tag.length));
         }

@@ -37,6 +37,14 @@ fn first_item(fields: &[u8]) -> CatalogItem {
 }
 
 #[test]
+fn command_and_number_may_be_attributes_of_the_root() {
+    let alive = "<Notify CmdType=\"Keepalive\" SN='7'><DeviceID>34020000001180000003</DeviceID>\
+        <Status>OK</Status></Notify>";
+    let message = Manscdp::read(alive.as_bytes()).unwrap();
+    assert_eq!((message.sn, message.body), (7, ManscdpBody::Keepalive { is_ok: true }));
+}
+
+#[test]
 fn damage_costs_one_field_at_most() {
     let item = first_item(b"<Address>??<KP?<K?'@\x01</Address><Name>A&B <2> &lt;&#x5824;</Name>");
     assert_eq!((item.address.as_str(), item.name.as_str()), ("??<KP?<K?'@", "A&B <2> <堤"));

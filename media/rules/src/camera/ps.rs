@@ -38,8 +38,11 @@ fn packet_length(bytes: &[u8]) -> Option<usize> {
 
 /// The time and the payload of a PES packet, from the bytes behind its length.
 fn timed_payload(body: &[u8]) -> Option<(Option<u32>, &[u8])> {
-    let (&[_, flags], mut rest) = body.split_first_chunk()?;
-    let header = take_prefixed(&mut rest, 1)?;
+    let (flags, header, rest) = match body.split_first_chunk()? {
+        // Devices built on gb28181-rs leave out the first byte, and add one behind both times.
+        (&[flags @ 0xc0, 10], rest) => (flags, rest.get(..10)?, rest.get(11..)?),
+        (&[_, flags], mut rest) => (flags, take_prefixed(&mut rest, 1)?, rest),
+    };
     let ticks = header.first_chunk::<5>().filter(|_| flags & 0x80 != 0).map(|time| {
         let [a, b, c, d, e] = time.map(u32::from);
         ((a >> 1) << 30) | (b << 22) | ((c >> 1) << 15) | (d << 7) | (e >> 1)

@@ -58,7 +58,10 @@ fn plain(code: u16) -> SipResponse {
 }
 
 impl EndpointState {
-    pub(super) fn take_request(&mut self, source: Source, request: Box<SipRequest>) {
+    pub(super) fn take_request(&mut self, source: Source, mut request: Box<SipRequest>) {
+        // Also of a REGISTER, in whose To some devices name the platform.
+        let from = request.head.first(Name::From).and_then(Address::read);
+        request.claimed_number = from.and_then(|from| dialled_number(&from.uri));
         let peer = peer_of(source, &request);
         if request.method == Method::Ack {
             return self.take_ack(peer, &request);

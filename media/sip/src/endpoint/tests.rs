@@ -143,9 +143,9 @@ async fn guessing_locks_out_one_device_and_not_its_neighbour() {
         bench.hear(&format!("SIP/2.0 {code}")).await;
         assert!(matches!(bench.event().await, EndpointEvent::Refused { user, .. } if user == "2"));
     }
-    // Under the branch and the CSeq of the request that was challenged.
+    // Under the branch and the CSeq of the request that was challenged, and to the realm.
     let challenge = bench.challenge("3", 4).await;
-    bench.say(&register(&challenge, "3", "right", 4)).await;
+    bench.say(&register(&challenge, "3", "right", 4).replace("To: <sip:3@", "To: <sip:dam@")).await;
     let registered = bench.received().await;
     assert_eq!((registered.from.as_str(), registered.expires_s), ("3", Some(90)));
     assert_eq!(registered.peer.address, bench.device.local_addr().unwrap());

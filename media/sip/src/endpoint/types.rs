@@ -72,7 +72,7 @@ pub struct ReceivedRequest {
     pub id: ExchangeId,
     pub method: String,
     pub peer: Peer,
-    /// The user of From; in a REGISTER, that of To.
+    /// The user of From.
     pub from: String,
     /// The user of the Request-URI.
     pub to: String,

@@ -63,6 +63,7 @@ pub(super) struct DeviceSubscription {
 
 pub(super) struct LastRegister {
     pub(super) call_id: String,
+    pub(super) agent: String,
     pub(super) address: SocketAddr,
 }
 

@@ -39,9 +39,14 @@ fn ssrc_of(packet: &[u8]) -> Option<u32> {
     is_rtp.then_some(u32::from_be_bytes([a, b, c, d]))
 }
 
-/// Takes a whole packet off the front of a TCP stream (RFC 4571 §2).
+/// Takes a whole packet off the front of a TCP stream (RFC 4571 §2). Some devices put `$` and a
+/// channel before the length, as RTSP does; then the third byte cannot begin RTP.
 fn take_frame<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
-    let (length, rest) = bytes.split_first_chunk()?;
+    let framed = match *bytes {
+        [b'$', _, 0..0x80, ..] => bytes.get(2..)?,
+        plain => plain,
+    };
+    let (length, rest) = framed.split_first_chunk()?;
     let (frame, rest) = rest.split_at_checked(usize::from(u16::from_be_bytes(*length)))?;
     *bytes = rest;
     Some(frame)

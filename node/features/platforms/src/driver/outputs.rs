@@ -47,6 +47,16 @@ impl MediaSession {
     }
 }
 
+/// Devices built on gb28181-rs accept the standard's names too, and then never notify.
+fn event_name(topic: SubscriptionTopic, agent: &str) -> &'static str {
+    let (standard, by_command) = match topic {
+        SubscriptionTopic::Catalog => ("Catalog;id=1", "Catalog"),
+        SubscriptionTopic::Alarms => ("presence;id=2", "Alarm"),
+        SubscriptionTopic::Positions => ("presence;id=3", "MobilePosition"),
+    };
+    if agent.starts_with("gb28181-rs") { by_command } else { standard }
+}
+
 fn peer_of(flow: DeviceFlow) -> Peer {
     Peer { address: flow.address, connection: flow.connection }
 }
@@ -129,11 +139,7 @@ impl PlatformHub {
         query: &Manscdp,
     ) {
         let device = query.device;
-        let event = match topic {
-            SubscriptionTopic::Catalog => "Catalog;id=1",
-            SubscriptionTopic::Alarms => "presence;id=2",
-            SubscriptionTopic::Positions => "presence;id=3",
-        };
+        let event = event_name(topic, self.registers.get(&device).map_or("", |last| &last.agent));
         let content = self.xml(device, query).with("Event", event).with("Expires", asked_s);
         let renewed = self.subscriptions.remove(&(device, topic)).and_then(|known| {
             self.purposes.remove(&known.last_request);

@@ -72,7 +72,8 @@ impl PlatformHub {
         self.driver.endpoint.respond(id, 200, granted);
         let is_fresh = self.forget_register(device).is_none_or(|last| last.call_id != call_id);
         if expires_s > 0 {
-            self.registers.insert(device, LastRegister { call_id, address: peer.address });
+            let last = LastRegister { call_id, agent: agent.clone(), address: peer.address };
+            self.registers.insert(device, last);
             self.devices_at.insert(peer.address, device);
             self.backlog.push_back(DriverEvent::Registered { device, flow, agent });
         }

@@ -72,6 +72,7 @@ struct Bench {
     driver: PlatformDriver,
     events: mpsc::Receiver<DriverEvent>,
     device: UdpSocket,
+    agent: &'static str,
     sent: u32,
     stop: CancellationToken,
 }
@@ -89,7 +90,7 @@ impl Bench {
         driver.admit(id(DEVICE), account("right")).await;
         // Orders are obeyed in turn, so the device is listed when this is answered.
         assert_eq!(driver.command(key(), ChannelCommand::KeyFrame).await, None);
-        Self { driver, events, device, sent: 0, stop }
+        Self { driver, events, device, agent: "Cam", sent: 0, stop }
     }
 
     async fn online() -> Self {
@@ -112,12 +113,12 @@ impl Bench {
 
     async fn say(&mut self, method: &str, from: &str, more: &str, body: &str) {
         self.sent += u32::from(method != "ACK");
-        let (number, length) = (self.sent, body.len());
+        let (number, agent, length) = (self.sent, self.agent, body.len());
         let message = format!(
             "{method} sip:{PLATFORM}@3402000000 SIP/2.0\r\n\
              Via: SIP/2.0/UDP 192.0.2.9:5060;branch=z9hG4bK{number}\r\n\
              From: <sip:{from}@dam>;tag=d\r\nTo: <sip:{from}@dam>\r\nCall-ID: c{number}\r\n\
-             CSeq: {number} {method}\r\nUser-Agent: Cam\r\n{more}\
+             CSeq: {number} {method}\r\nUser-Agent: {agent}\r\n{more}\
              Content-Length: {length}\r\n\r\n{body}"
         );
         self.device.send(message.as_bytes()).await.unwrap();
@@ -215,6 +216,23 @@ async fn an_alarm_under_the_id_of_a_listed_channel_counts_as_the_recorders() {
 }
 
 #[tokio::test]
+async fn a_subscription_is_named_as_its_device_wants_and_ends_in_its_dialog() {
+    for (agent, event) in [("IP Camera", "presence;id=2"), ("gb28181-rs/0.14.1", "Alarm")] {
+        let mut bench = Bench { agent, ..Bench::new().await };
+        let mut alarming = account("right");
+        alarming.settings.subscribes_alarms = true;
+        bench.driver.admit(id(DEVICE), alarming).await;
+        bench.register(DEVICE, "right").await;
+        let first = bench.hear("SUBSCRIBE sip:").await;
+        assert_eq!(between(&first, "Event: ", "\r"), event);
+        bench.answer(&first, 200, "").await;
+        bench.driver.admit(id(DEVICE), account("right")).await;
+        let last = bench.hear("Expires: 0\r").await;
+        assert_eq!(between(&last, "Call-ID: ", "\r"), between(&first, "Call-ID: ", "\r"));
+    }
+}
+
+#[tokio::test]
 async fn a_picture_comes_by_tcp_once_its_device_registers_and_ends_with_its_source() {
     let mut bench = Bench::new().await;
     let (mut stream, keys) = bench.watch(true).await;
@@ -235,6 +253,11 @@ async fn a_picture_comes_by_tcp_once_its_device_registers_and_ends_with_its_sour
     assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 1)));
     media.write_all(&bytes[35..]).await.unwrap();
     assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 2)));
+    // A length may begin with the byte that others put before theirs.
+    let long = [rtp(96, 7, 3), vec![0; 0x2400 - 13]].concat();
+    media.write_all(&[&b"$\0"[..], &long, b"$\0\0\x0d", &rtp(96, 7, 4)].concat()).await.unwrap();
+    assert_eq!(next(&mut stream).await, InvitedEvent::Packet(long));
+    assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 4)));
     assert_eq!(bench.driver.streams(), 1);
     keys.send(()).await.unwrap();
     assert!(bench.hear("<IFrameCmd>").await.contains(CHANNEL));
