@@ -12,7 +12,7 @@ use weir_model::text;
 
 use super::answers::{GbAdoptedChannel, GbChosenChannel};
 use super::listing::Listing;
-use super::table::{KeptChannel, label};
+use super::table::{SavedChannel, label};
 
 /// Problems of the entries that a refusal lists.
 const PROBLEMS_SHOWN_MAX: usize = 3;
@@ -34,7 +34,7 @@ pub(super) fn plan(
     directory: &Directory,
     device: &ListedDevice,
     chosen: &[GbChosenChannel],
-    catalog: &[KeptChannel],
+    catalog: &[SavedChannel],
 ) -> Result<AdoptionPlan, String> {
     let listing = Listing::new(directory, &device.site);
     let catalog: BTreeMap<&str, _> = catalog.iter().map(|one| (one.id.as_str(), one)).collect();
@@ -97,7 +97,7 @@ fn entry(
     device: &ListedDevice,
     camera: &CameraId,
     wish: &GbChosenChannel,
-    kept: &KeptChannel,
+    kept: &SavedChannel,
 ) -> Result<EntryEdit, String> {
     let name = match wish.name.as_deref().map(str::trim).filter(|name| !name.is_empty()) {
         Some(name) => name.to_owned(),

@@ -52,7 +52,7 @@ pub(super) fn flood(first: &BilingualText) -> BilingualText {
     BilingualText {
         zh: format!("国标设备告警过多，其余不再逐条列出，请先确认已有的。其中之一：{}", first.zh),
         en: format!(
-            "Devices send more alarms than are listed; acknowledge those that wait. One of them: {}",
+            "Devices send more alarms than are listed; acknowledge those that wait. For one: {}",
             first.en
         ),
     }

@@ -25,7 +25,7 @@ use super::answers::{
 };
 use super::jobs::{DevicesJob, not_listed};
 use super::state::Platforms;
-use super::table::KeptChannel;
+use super::table::SavedChannel;
 use super::views::PageWanted;
 
 pub(super) const PATH: &str = "/api/v1/gb-devices";
@@ -155,7 +155,7 @@ async fn adopt(
     }
     let channels = chosen.iter().map(|one| one.id.clone()).collect();
     let job = DevicesJob::Chosen { device: id.clone(), channels };
-    let Json(catalog): Json<Vec<KeptChannel>> =
+    let Json(catalog): Json<Vec<SavedChannel>> =
         at_site(&*platforms, Some(&site), &headers, job).await?;
     let directory = platforms.directory();
     let based_on = directory.version;

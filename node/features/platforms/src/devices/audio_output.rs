@@ -32,7 +32,7 @@ mod tests {
     use weir_gb28181::platform::ListedChannel;
 
     use super::*;
-    use crate::devices::table::KeptChannel;
+    use crate::devices::table::SavedChannel;
 
     #[test]
     fn a_camera_never_speaks_through_the_loudspeaker_of_another() {
@@ -41,7 +41,7 @@ mod tests {
         let chosen = |listed: &[(GbId, Option<GbId>)], picture| {
             let channels = listed.iter().map(|&(id, parent)| {
                 let item = CatalogItem { parent, ..CatalogItem::new(id, "") };
-                (id, KeptChannel::new(&ListedChannel { item, is_absent: false }))
+                (id, SavedChannel::new(&ListedChannel { item, is_absent: false }))
             });
             audio_output(&Channels::new(channels.collect()), picture)
         };

@@ -15,7 +15,7 @@ use weir_ops::doctor::{Code, Finding, Snapshot, error, warning};
 use weir_ops::{Counted, Metrics, Scrape};
 
 use super::jobs::DevicesJob;
-use super::state::{Platforms, Tally};
+use super::state::{LabelCounters, Platforms};
 use super::table::KnownDevice;
 use super::{alarms, api, running};
 
@@ -46,8 +46,8 @@ impl Metrics for DeviceMetrics {
     }
 }
 
-fn counted(tally: &Tally, labels: &[&'static str]) -> Vec<Counted> {
-    labels.iter().map(|label| (*label, tally.get(label).copied().unwrap_or(0))).collect()
+fn counted(counters: &LabelCounters, labels: &[&'static str]) -> Vec<Counted> {
+    labels.iter().map(|label| (*label, counters.get(label).copied().unwrap_or(0))).collect()
 }
 
 pub struct DevicesFeature;

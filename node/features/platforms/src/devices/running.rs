@@ -22,7 +22,7 @@ use weir_model::text;
 use super::answers::{GbKnockReason, KnockingDevice};
 use super::listing::{self, Listing};
 use super::state::Platforms;
-use super::table::{KeptChannel, label};
+use super::table::{SavedChannel, label};
 use super::{alarms, positions};
 use crate::driver::{DriverConfig, DriverEvent, KnockReason, PlatformDriver};
 
@@ -181,7 +181,7 @@ async fn admit(
         driver.admit(id, listing::account(entry, wanted.1.clone())).await;
         if admitted.insert(id, wanted).is_none() {
             let kept = platforms.channels_of(id);
-            let channels = kept.values().filter_map(KeptChannel::listed).collect();
+            let channels = kept.values().filter_map(SavedChannel::listed).collect();
             driver.send(PlatformInput::Restore(id, channels)).await;
         }
     }

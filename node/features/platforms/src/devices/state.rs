@@ -16,8 +16,8 @@ use weir_model::directory::Directory;
 use weir_model::id::CameraId;
 use weir_steering::SteeringApi;
 
+use super::files::DeviceFiles;
 use super::heads::DeviceHeads;
-use super::kept::DeviceFiles;
 use super::listing::{self, Listing};
 use super::table::{Channels, DeviceTable};
 use crate::driver::PlatformDriver;
@@ -25,15 +25,15 @@ use crate::driver::PlatformDriver;
 const PRESET_LISTS_MAX: usize = 64;
 
 /// Counts by the label of a metric.
-pub(super) type Tally = BTreeMap<&'static str, u64>;
+pub(super) type LabelCounters = BTreeMap<&'static str, u64>;
 
 #[derive(Debug, Default)]
 pub(super) struct DeviceStatus {
     pub(super) port_fault: Option<BilingualText>,
     /// Why the last catalogue could not be written.
     pub(super) disk_fault: Option<String>,
-    pub(super) refusals: Tally,
-    pub(super) alarms: Tally,
+    pub(super) refusals: LabelCounters,
+    pub(super) alarms: LabelCounters,
     pub(super) unreadable: u64,
 }
 

@@ -15,7 +15,7 @@ use weir_model::geo::Point;
 use super::answers::{GbCatalog, GbDeviceState, GbKnockReason, GbSipTransport, KnockingDevice};
 
 pub(super) const KNOCKING_MAX: usize = 200;
-const KNOCK_MEMORY_MS: u64 = 3_600_000;
+const KNOCK_AGE_MAX_MS: u64 = 3_600_000;
 
 /// A device's text as one line that fits a name in the directory.
 pub(super) fn label(text: &str) -> String {
@@ -25,7 +25,7 @@ pub(super) fn label(text: &str) -> String {
 
 /// An item of a catalogue, as it is kept on the disk and sent to other nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct KeptChannel {
+pub(super) struct SavedChannel {
     pub(super) id: String,
     pub(super) name: String,
     pub(super) manufacturer: String,
@@ -40,7 +40,7 @@ pub(super) struct KeptChannel {
     pub(super) is_absent: bool,
 }
 
-impl KeptChannel {
+impl SavedChannel {
     pub(super) fn new(ListedChannel { item, is_absent }: &ListedChannel) -> Self {
         Self {
             id: item.id.to_string(),
@@ -109,7 +109,7 @@ pub(super) struct DeviceFacts {
 }
 
 /// Shared, so that a large catalogue is searched and written without holding up the devices.
-pub(super) type Channels = Arc<BTreeMap<GbId, KeptChannel>>;
+pub(super) type Channels = Arc<BTreeMap<GbId, SavedChannel>>;
 
 #[derive(Debug, Default)]
 pub(super) struct KnownDevice {
@@ -204,7 +204,7 @@ impl DeviceTable {
     /// The latest first.
     pub(super) fn knocking(&self, now_ms: u64) -> Vec<KnockingDevice> {
         let is_recent =
-            |one: &&KnockingDevice| now_ms.saturating_sub(one.last_ms) < KNOCK_MEMORY_MS;
+            |one: &&KnockingDevice| now_ms.saturating_sub(one.last_ms) < KNOCK_AGE_MAX_MS;
         let listed = self.devices.values().filter_map(|device| device.refusal.as_ref());
         let listed = listed.filter(is_recent).take(KNOCKING_MAX);
         let mut all: Vec<_> =
@@ -246,7 +246,7 @@ impl DeviceTable {
 
     fn list(&mut self, id: GbId, channel: &ListedChannel) {
         let Some(device) = self.devices.get_mut(&id) else { return };
-        Arc::make_mut(&mut device.channels).insert(channel.item.id, KeptChannel::new(channel));
+        Arc::make_mut(&mut device.channels).insert(channel.item.id, SavedChannel::new(channel));
         self.unsaved.insert(id);
     }
 }

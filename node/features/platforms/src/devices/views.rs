@@ -15,11 +15,11 @@ use super::answers::{
 };
 use super::listing::{Listing, on_map};
 use super::state::Platforms;
-use super::table::{Channels, KeptChannel, KnownDevice};
+use super::table::{Channels, KnownDevice, SavedChannel};
 use crate::driver::PlatformDriver;
 
 /// A fault that has not come again for so long is no longer shown.
-const FAULT_MEMORY_MS: u64 = 180_000;
+const FAULT_AGE_MAX_MS: u64 = 180_000;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct PageWanted {
@@ -90,7 +90,7 @@ fn why_offline(device: &KnownDevice, has_password: bool) -> BilingualText {
 }
 
 fn fault_while_online(device: &KnownDevice, now_ms: u64) -> Option<BilingualText> {
-    let is_recent = |at_ms: u64| now_ms.saturating_sub(at_ms) < FAULT_MEMORY_MS;
+    let is_recent = |at_ms: u64| now_ms.saturating_sub(at_ms) < FAULT_AGE_MAX_MS;
     if let Some((_, why)) = device.unreadable.as_ref().filter(|(at_ms, _)| is_recent(*at_ms)) {
         return Some(BilingualText::read(why));
     }
@@ -200,7 +200,7 @@ impl CatalogView {
     pub(super) fn page(self, wanted: &PageWanted, is_unadopted: bool) -> GbChannels {
         let Self { device, grid, is_online, kept, listing } = self;
         let camera = |channel| listing.cameras_at(ChannelKey { device, channel }).first();
-        let fits = |(id, one): &(GbId, &KeptChannel)| {
+        let fits = |(id, one): &(GbId, &SavedChannel)| {
             let is_free = || one.has_picture() && !one.is_absent && camera(*id).is_none();
             wanted.matches(&[&one.id, &one.name, &one.address]) && (!is_unadopted || is_free())
         };

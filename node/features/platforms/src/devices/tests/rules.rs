@@ -14,17 +14,20 @@ use weir_model::id::WallMs;
 use super::{RECORDER, channel, recorder};
 use crate::devices::adoption::{ListedDevice, plan};
 use crate::devices::answers::{GbChosenChannel, GbKnockReason, KnockingDevice};
+use crate::devices::files::{DeviceFile, DeviceFiles};
 use crate::devices::jobs::DevicesJob;
-use crate::devices::kept::{DeviceFile, DeviceFiles};
 use crate::devices::positions::report;
-use crate::devices::table::{DeviceTable, KNOCKING_MAX, KeptChannel, KnownDevice};
+use crate::devices::table::{DeviceTable, KNOCKING_MAX, KnownDevice, SavedChannel};
 
 fn id(text: &str) -> GbId {
     GbId::parse(text).unwrap()
 }
 
-fn kept(channel: &str, name: &str) -> KeptChannel {
-    KeptChannel::new(&ListedChannel { item: CatalogItem::new(id(channel), name), is_absent: false })
+fn kept(channel: &str, name: &str) -> SavedChannel {
+    SavedChannel::new(&ListedChannel {
+        item: CatalogItem::new(id(channel), name),
+        is_absent: false,
+    })
 }
 
 #[test]

@@ -1,5 +1,5 @@
 //! A file for each device, with its catalogue. Devices tell all of it again when they register, so
-//! these files are neither synced nor backed up, and a damaged one is passed over.
+//! these files are not synced, and a damaged one is passed over.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use weir_gb28181::id::GbId;
 
-use super::table::{Channels, DeviceFacts, KeptChannel, KnownDevice};
+use super::table::{Channels, DeviceFacts, KnownDevice, SavedChannel};
 
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
@@ -17,7 +17,7 @@ const FILE_BYTES_MAX: u64 = 64 << 20;
 #[serde(default)]
 pub(super) struct DeviceFile {
     facts: DeviceFacts,
-    channels: Vec<KeptChannel>,
+    channels: Vec<SavedChannel>,
 }
 
 /// The folder `gb28181` in the data folder. Its methods wait for the disk.
