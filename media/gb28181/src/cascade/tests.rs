@@ -1,3 +1,5 @@
+//! The cascade against an upper platform that is the test, in virtual time.
+
 use core::net::SocketAddr;
 
 use super::{
