@@ -13,7 +13,7 @@ profile=${WEIR_PROFILE:-release}
 out=$PWD/target/package
 stage=$out/build
 stick=$out/stick
-programs=(weir demo fake-people fake-radio fake-sms fake-speakers)
+programs=(weir demo fake-gb-device fake-gb-upper fake-onvif fake-people fake-radio fake-sms fake-speakers)
 
 # A later commit is a later version: apt takes it for an upgrade. A release is its tag alone.
 version() {

@@ -7,6 +7,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 
 use crate::crew::PYTHON;
+use crate::makers;
 use crate::place::{PLACES, R1, R2, R3, R4, R5, R6, RTMP};
 use crate::process::{Order, Process};
 use crate::wait::until;
@@ -42,6 +43,7 @@ pub(crate) struct Cameras {
     port: u64,
     log: PathBuf,
     _process: Process,
+    _makers: Vec<Process>,
 }
 
 impl Cameras {
@@ -73,7 +75,8 @@ impl Cameras {
             said.lines().find_map(port).with_context(|| format!("not ready: {said}"))
         })
         .await?;
-        Ok(Self { port, log, _process: process })
+        let makers = makers::start(folder, |id| format!("rtsp://127.0.0.1:{port}/{id}"))?;
+        Ok(Self { port, log, _process: process, _makers: makers })
     }
 
     /// Writes these cameras' addresses into the text of the directory.
@@ -90,7 +93,7 @@ impl Cameras {
         }
         ensure!(!directory.contains("rtsp://camera"), "the demo lacks a camera of its directory");
         let drone = format!("id = {DRONE:?}\nsite = \"R3\"\nname = \"青峰无人机\"\nurl = \"push\"");
-        Ok(format!("{directory}\n[[camera]]\n{drone}\n"))
+        Ok(makers::enter_into(&format!("{directory}\n[[camera]]\n{drone}\n")))
     }
 
     /// Whether somebody takes the camera's picture, by its own word.

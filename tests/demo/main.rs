@@ -20,6 +20,7 @@ mod hydrograph;
 mod interactive;
 mod keyboard;
 mod keys;
+mod makers;
 mod node;
 mod outside;
 mod patrol;

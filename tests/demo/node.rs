@@ -267,12 +267,14 @@ fn secrets(place: &Place, folder: &Path) -> Result<String> {
         tables += &format!("[{DRONE:?}]\nkey = {DRONE_KEY:?}\n");
         rtmp = format!("rtmp = \"{}\"\n", place.at(RTMP));
     }
+    let (platform, password) = crate::makers::tables(place).unwrap_or_default();
+    tables += &password;
     if tables.is_empty() {
         return Ok(tables);
     }
     let path = folder.join(format!("{}.cameras.toml", place.name));
     std::fs::write(&path, tables)?;
-    Ok(format!("[cameras]\nsecrets = {path:?}\nfootage_gb = 1\n{rtmp}"))
+    Ok(format!("[cameras]\nsecrets = {path:?}\nfootage_gb = 1\n{rtmp}{platform}"))
 }
 
 fn file(place: &Place, data: &Path, open_to: Option<IpAddr>) -> String {

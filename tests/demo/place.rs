@@ -11,6 +11,9 @@ pub(crate) const GAUGES: u16 = 5651;
 pub(crate) const OSMAND: u16 = 5055;
 pub(crate) const JT808: u16 = 6808;
 pub(crate) const RTMP: u16 = 1935;
+pub(crate) const GB28181: u16 = 5070;
+/// A fake listens there, at the address of headquarters.
+pub(crate) const UPPER_PLATFORM: u16 = 5080;
 pub(crate) const HTTPS: u16 = 8443;
 pub(crate) const METRICS: u16 = 9400;
 /// Pictures, and telephones of consoles on the next.

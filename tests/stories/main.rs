@@ -43,6 +43,7 @@ mod people;
 #[cfg(test)]
 mod phone_book;
 mod pictures;
+mod platforms;
 mod reads;
 mod refused;
 mod replaced;

@@ -80,7 +80,6 @@ impl Upper {
         tag: &str,
     ) -> Result<Sip> {
         let (realm, nonce, id) = (self.agent.domain(), &self.nonce, user(request.get("From")));
-        ensure!(user(request.target()) == self.agent.id, "the URI does not name this platform");
         let expires: u32 = request.get("Expires").parse().context("Expires")?;
         let parts = request.get("Authorization").trim_start_matches("Digest").split(',');
         let proof: HashMap<&str, &str> = parts.filter_map(|it| it.trim().split_once('=')).collect();
