@@ -21,9 +21,11 @@
     others?: Edit[];
     /** It begins the last cell of each row. */
     beside?: Snippet<[Edit]>;
+    /** Beside the key that adds an entry. */
+    moreTools?: Snippet;
   }
 
-  let { section, others = [], beside }: Props = $props();
+  let { section, others = [], beside, moreTools }: Props = $props();
   const schema: Schema = $derived(directory.schemas[section] ?? { type: 'object' });
   let opened = $state.raw<Edit | null>(null);
   /** The field whose cell was clicked. */
@@ -45,6 +47,7 @@
   }}
 >
   {#snippet tools()}
+    {@render moreTools?.()}
     {#if section === 'person'}
       <a class="button" href={book} download data-testid="book-export">{w('exportBook')}</a>
       <a class="button" href="{book}&format=csv" download>{w('exportCsv')}</a>

@@ -3,6 +3,9 @@
 import type { Component } from 'svelte';
 
 import ApiTokens from './ApiTokens.svelte';
+import Cameras from './cameras/Cameras.svelte';
+import GbDevices from './cameras/GbDevices.svelte';
+import UpperPlatforms from './cameras/UpperPlatforms.svelte';
 import { directory, may } from './directory.svelte';
 import MapLayers from './MapLayers.svelte';
 import Lines from './outlets/Lines.svelte';
@@ -15,7 +18,10 @@ type Group = (typeof GROUPS)[number];
 /** A group opens with its first page. A section that is not listed belongs to `system`. */
 const PAGES: Record<Group, [string, ...string[]]> = {
   organisation: ['person', 'site', 'unit', 'roster', 'duty', 'calendar', 'supervision'],
-  monitoring: ['station', 'camera', 'alarm_input', 'escalation', 'river', 'inundation', 'layer'],
+  monitoring: [
+    'station', 'camera', 'gb_device', 'gb_upper', 'alarm_input', 'escalation', 'river',
+    'inundation', 'layer',
+  ],
   warning: [
     'plan', 'audio', 'zone', 'dial_up', 'response', 'order_policy', 'recipient',
     'message_template',
@@ -28,6 +34,9 @@ const PAGES: Record<Group, [string, ...string[]]> = {
 
 /** Pages that are more than the list of a section. */
 export const OWN_PAGES: Record<string, Component<Record<string, never>>> = {
+  camera: Cameras,
+  gb_device: GbDevices,
+  gb_upper: UpperPlatforms,
   layer: MapLayers,
   tokens: ApiTokens,
   trunk: Lines,

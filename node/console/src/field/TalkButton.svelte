@@ -1,5 +1,5 @@
-<!-- Calls a field unit. The node names a number that holds for one call. The console's telephone
-     dials it; without that, the number is shown for a desk telephone. -->
+<!-- Calls a field unit or a camera's loudspeaker. The node names a number that holds for one call.
+     The console's telephone dials it; without that, the number is shown for a desk telephone. -->
 <script lang="ts">
   import Icon from '../parts/Icon.svelte';
   import { ask, Refused } from '../state/api';
@@ -12,6 +12,8 @@
 
   const w = translator({
     talk: ['对讲', 'Talk'],
+    speak: ['喊话', 'Speak'],
+    endSpeaking: ['结束喊话', 'Hang up'],
     asking: ['正在接通…', 'Connecting…'],
     end: ['结束对讲', 'Hang up'],
     byDesk: [
@@ -25,7 +27,13 @@
     unheard: ['本节点没有应答，请再试一次', 'This node did not answer. Try again.'],
   });
 
-  let { link, name }: { link: string; name: string } = $props();
+  interface Props {
+    /** The id of a field link, or of a camera. */
+    link: string;
+    name: string;
+    isCamera?: boolean;
+  }
+  let { link, name, isCamera = false }: Props = $props();
 
   let isAsking = $state(false);
   let asked = $state.raw<{ link: string; dial: string } | null>(null);
@@ -34,7 +42,10 @@
   const call = $derived(phone.calls.find((one) => (
     asked?.link === link && one.with === asked.dial && one.state !== 'ended'
   )));
-  const words = $derived(w(call !== undefined ? 'end' : isAsking ? 'asking' : 'talk'));
+  const words = $derived.by(() => {
+    if (call !== undefined) return w(isCamera ? 'endSpeaking' : 'end');
+    return w(isAsking ? 'asking' : isCamera ? 'speak' : 'talk');
+  });
 
   $effect(() => {
     if (call !== undefined) remark = null;
@@ -48,7 +59,7 @@
     [isAsking, remark] = [true, null];
     try {
       const { dial, valid_ms: durationMs } = await ask<{ dial: string; valid_ms: number }>(
-        `/api/v1/field-links/${encodeURIComponent(unit.link)}/talk`,
+        `/api/v1/${isCamera ? 'cameras' : 'field-links'}/${encodeURIComponent(unit.link)}/talk`,
         { method: 'POST', timeoutMs: ANSWER_TIMEOUT_MS },
       );
       asked = { link: unit.link, dial };

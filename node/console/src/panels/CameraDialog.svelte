@@ -9,6 +9,7 @@
 
 <script lang="ts">
   import { footageLink } from '../footage/contract';
+  import { typing } from '../parts/arrows';
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
   import CameraPicture from './CameraPicture.svelte';
@@ -33,6 +34,8 @@
 
   function pressed(event: KeyboardEvent) {
     if (large === null || (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft')) return;
+    // With Shift the arrows steer.
+    if (event.shiftKey || event.defaultPrevented || typing(event.target)) return;
     event.preventDefault();
     go(event.key === 'ArrowRight' ? 1 : -1);
   }
@@ -42,7 +45,16 @@
 
 {#if chosen}
   <Dialog title={called(chosen)} testid="picture-dialog" wide="whole" {onclose}>
-    {#key chosen.id}<CameraPicture camera={chosen} big isMuted={isTalking} />{/key}
+    <div class="stage">
+      <div class="grow">
+        {#key chosen.id}<CameraPicture camera={chosen} big isMuted={isTalking} />{/key}
+      </div>
+      {#await import('../steering/CameraSteering.svelte') then { default: CameraSteering }}
+        <CameraSteering camera={chosen.id} />
+      {:catch}
+        <!-- The picture matters more than the pad. -->
+      {/await}
+    </div>
     {#snippet actions()}
       <span class="grow quiet num">{at + 1}/{cameras.length}</span>
       {#if chosen.is_field_unit}
@@ -54,6 +66,11 @@
       {:else}
         {#await import('../footage/RecordKey.svelte') then { default: RecordKey }}
           {#key chosen.id}<RecordKey camera={chosen.id} />{/key}
+        {:catch}
+          <!-- The picture matters more than this key. -->
+        {/await}
+        {#await import('../steering/CameraTalk.svelte') then { default: CameraTalk }}
+          <CameraTalk camera={chosen.id} name={chosen.name} />
         {:catch}
           <!-- The picture matters more than this key. -->
         {/await}
@@ -77,6 +94,17 @@
 {/if}
 
 <style>
+  .stage {
+    display: flex;
+    gap: 0.8rem;
+  }
+
+  @media (width < 50rem) {
+    .stage {
+      flex-direction: column;
+    }
+  }
+
   @media (width < 30rem) {
     kbd {
       display: none;

@@ -119,8 +119,13 @@
   }
 
   .whole {
-    width: min(calc(100vw - 1.5rem), calc((100dvh - 15rem) * 16 / 9));
+    width: min(calc(100vw - 1.5rem), calc((100dvh - 15rem) * 16 / 9 + var(--beside, 0rem)));
     max-width: none;
+  }
+
+  /* What stands beside the picture widens the dialog, and does not narrow the picture. */
+  .whole:has(:global(aside)) {
+    --beside: 15.8rem;
   }
 
   dialog::backdrop {

@@ -14,13 +14,14 @@ export class SiteAnswers<T> {
   readonly bySite = new SvelteMap<string, T | 'cutOff' | 'elsewhere'>();
   isComplete = $state(false);
 
-  constructor(private readonly path: string) {}
+  /** `askWhole` stands in for one request where an answer has several pages. */
+  constructor(private readonly path: string, private readonly askWhole = ask<T>) {}
 
   async read(site: string): Promise<void> {
     const why = (error: unknown) => (
       error instanceof Refused && error.status < 500 ? 'elsewhere' as const : 'cutOff' as const
     );
-    this.bySite.set(site, await ask<T>(atSite(this.path, site)).catch(why));
+    this.bySite.set(site, await this.askWhole(atSite(this.path, site)).catch(why));
   }
 
   /** Begins with this console's site and the centres, and goes on until the result is called. */

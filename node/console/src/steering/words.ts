@@ -1,0 +1,43 @@
+// The words of the steering pad, in Chinese and English.
+
+import { translator } from '../words/i18n.svelte';
+
+export const w = translator({
+  pad: ['云台控制', 'Steering'],
+  upLeft: ['向左上', 'Up and left'],
+  up: ['向上', 'Up'],
+  upRight: ['向右上', 'Up and right'],
+  left: ['向左', 'Left'],
+  right: ['向右', 'Right'],
+  downLeft: ['向左下', 'Down and left'],
+  down: ['向下', 'Down'],
+  downRight: ['向右下', 'Down and right'],
+  stop: ['停止', 'Stop'],
+  closer: ['拉近', 'Zoom in'],
+  wider: ['拉远', 'Zoom out'],
+  speed: ['转速', 'Speed'],
+  slow: ['慢', 'Slow'],
+  usual: ['中', 'Medium'],
+  fast: ['快', 'Fast'],
+  keys: ['Shift＋方向键转动，＋ － 变焦', 'Shift + arrows turn, + − zoom'],
+  steps: ['卫星链路：每按一次转一步', 'Satellite link: one step a press'],
+  free: ['无人控制', 'Nobody steers it'],
+  unknown: ['控制状态未知', 'Not known who steers it'],
+  you: ['您正在控制', 'You steer it'],
+  held: ['{name} 正在控制', '{name} steers it'],
+  alarm: ['告警或预案正在联动', 'An alarm or a plan turns it'],
+  release: ['释放', 'Let go'],
+  unheard: ['指令没有得到应答；请看画面后再试', 'No answer came. Look at the picture, then try again.'],
+  presets: ['预置位', 'Presets'],
+  noPresets: ['还没有预置位', 'None yet'],
+  keep: ['存当前位置', 'Save this view'],
+  presetName: ['预置位名称', 'Name of the preset'],
+  presetNumber: ['编号（会覆盖同号预置位）', 'Number (replaces that preset)'],
+  save: ['保存', 'Save'],
+  overwrite: ['覆盖', 'Replace'],
+  savedUnnamed: [
+    '已存为 {token} 号。名称请在“设置”的该摄像机中填写',
+    'Saved as number {token}. Give it its name in the camera’s settings.',
+  ],
+  saved: ['已存为“{name}”', 'Saved as “{name}”'],
+});
