@@ -152,13 +152,14 @@ impl Downscaler {
 }
 
 fn flip(quarters: u8) -> Result<gst::Element, RenderFailure> {
-    let method = match quarters {
-        1 => "clockwise",
-        2 => "rotate-180",
-        _ => "counterclockwise",
+    let direction = match quarters {
+        1 => "90r",
+        2 => "180",
+        _ => "90l",
     };
     let flip = made("videoflip")?;
-    flip.set_property_from_str("method", method);
+    // In GStreamer 1.22.0 the older property `method` turns nothing.
+    flip.set_property_from_str("video-direction", direction);
     Ok(flip)
 }
 

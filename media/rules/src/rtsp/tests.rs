@@ -327,6 +327,6 @@ fn sound_that_cannot_be_unpacked_is_named_unless_there_is_other_sound() {
         ("2\r\na=sendonly", None),
     ] {
         let described = SDP.replace("AVP 2", &format!("AVP {offer}"));
-        assert_eq!(super::track::unknown_sound(&described).as_deref(), name, "{offer}");
+        assert_eq!(track::unknown_sound(&described).as_deref(), name, "{offer}");
     }
 }
