@@ -226,7 +226,18 @@ async fn the_only_node_has_pinned_footage_and_patrol_files_back_from_its_backup(
         .await?;
     is_recorded(&mut sites, &HQ, 0, 2_000).await?;
     camera.switch_off()?;
-    // A part ends when its node stops.
+    // A part ends when its node stops, and is finished soon after the next start.
+    let node = sites.cluster.node(HQ.node)?;
+    node.terminate().await?;
+    node.start().await?;
+    eventually_every(LOOK, "its hash is in the journal", PATIENCE, async || {
+        let verdict = sites.json(HQ.node, &["footage", "verify", CAMERA]).await?;
+        let file = verdict["parts"][0]["file"].as_str().with_context(|| verdict.to_string())?;
+        ensure!(sites.cluster.node(HQ.node)?.data().join("footage/parts").join(file).is_file());
+        Ok(())
+    })
+    .await?;
+    // A backup after a start waits for the list of what is pinned.
     let node = sites.cluster.node(HQ.node)?;
     node.terminate().await?;
     let photograph = node.data().join("attachments").join(Hash::of_file(b"a boil").path());
