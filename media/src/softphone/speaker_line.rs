@@ -41,11 +41,11 @@ pub struct SpeakerLine {
     number: String,
     rings: mpsc::Receiver<(Ring, TaskChannels)>,
     ticks: Interval,
-    call: Option<SpeakerCall>,
+    call: Option<SpeakerLineCall>,
     is_over: bool,
 }
 
-struct SpeakerCall {
+struct SpeakerLineCall {
     ends: TaskChannels,
     endpoint: AudioEndpoint,
     audio: NegotiatedAudio,
@@ -84,7 +84,7 @@ impl Softphones {
     }
 }
 
-async fn next_command(call: &mut Option<SpeakerCall>) -> Option<RemoteLegCommand> {
+async fn next_command(call: &mut Option<SpeakerLineCall>) -> Option<RemoteLegCommand> {
     match call {
         Some(call) => call.ends.commands.recv().await,
         None => pending().await,
@@ -132,7 +132,7 @@ impl SpeakerLine {
             return refuse(488, "a loudspeaker needs G.711");
         };
         notify(&ends, RemoteLegEvent::Answered { sdp });
-        self.call = Some(SpeakerCall { ends, endpoint, audio, is_held, sink });
+        self.call = Some(SpeakerLineCall { ends, endpoint, audio, is_held, sink });
         true
     }
 
