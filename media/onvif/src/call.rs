@@ -1,7 +1,7 @@
 //! The bodies of requests, with their elements in the order of the WSDL.
 
 use quick_xml::escape::escape;
-use weir_media_rules::camera::steering::{Motion, RESEND_MS, SteerCommand};
+use weir_media_rules::camera::steering::{Motion, RESEND_INTERVAL_MS, SteerCommand};
 
 pub(crate) const DEVICE: &str = "http://www.onvif.org/ver10/device/wsdl";
 pub(crate) const MEDIA: &str = "http://www.onvif.org/ver10/media/wsdl";
@@ -9,7 +9,7 @@ pub(crate) const MEDIA2: &str = "http://www.onvif.org/ver20/media/wsdl";
 pub(crate) const PTZ: &str = "http://www.onvif.org/ver20/ptz/wsdl";
 
 /// The camera stops by itself after this, should our Stop never reach it.
-const MOVE_TIMEOUT_S: u64 = 2 * RESEND_MS / 1_000;
+const MOVE_TIMEOUT_S: u64 = 2 * RESEND_INTERVAL_MS / 1_000;
 /// The largest step is a tenth of the camera's range.
 const STEP_DIVISOR: f32 = 1_000.0;
 

@@ -9,15 +9,15 @@ use weir_model::intent::Priority;
 use weir_model::text;
 
 /// A movement stops this long after its last renewal.
-pub const RENEWAL_MS: u64 = 500;
+pub const RENEWAL_TIMEOUT_MS: u64 = 500;
 /// A movement that goes on is told to the camera again, so that its own timeout can be short.
-pub const RESEND_MS: u64 = 1_000;
+pub const RESEND_INTERVAL_MS: u64 = 1_000;
 /// A person keeps the camera this long after their last command.
-pub const HOLD_MS: u64 = 10_000;
+pub const HOLD_TIMEOUT_MS: u64 = 10_000;
 /// An alarm keeps it while the motor runs; then people may look around.
-pub const ALARM_HOLD_MS: u64 = 3_000;
+pub const ALARM_HOLD_TIMEOUT_MS: u64 = 3_000;
 /// An alarm's preset waits this long for a commander to let go.
-pub const ALARM_WAIT_MS: u64 = 60_000;
+pub const ALARM_WAIT_MAX_MS: u64 = 60_000;
 /// How long a camera without steps of its own moves for one.
 pub const STEP_MS: u64 = 250;
 const STOP_REPEATS_MAX: u8 = 10;
@@ -191,7 +191,7 @@ impl Steering {
         if !(is_alarm && is_gravest && hold.rank == SteerRank::Commander) {
             return Err(SteerRefusal::Held { by: hold.holder.clone() });
         }
-        let expires_ms = now_ms.saturating_add(ALARM_WAIT_MS);
+        let expires_ms = now_ms.saturating_add(ALARM_WAIT_MAX_MS);
         self.waiting = Some(SteerOrder { expires_ms, ..order });
         Ok(SteerOutcome::Waiting)
     }
@@ -209,7 +209,7 @@ impl Steering {
             return Err(SteerRefusal::Invalid);
         }
         let own = self.hold.as_ref().filter(|hold| hold.holder == order.holder);
-        let own = own.filter(|hold| now_ms.saturating_sub(hold.last_ms) < HOLD_MS);
+        let own = own.filter(|hold| now_ms.saturating_sub(hold.last_ms) < HOLD_TIMEOUT_MS);
         // To stop one's own movement is right however late.
         let is_own_stop = own.is_some() && order.command == SteerCommand::Stop;
         let is_overtaken = own.is_some_and(|hold| order.sequence <= hold.sequence);
@@ -228,10 +228,11 @@ impl Steering {
         if is_alarm {
             self.waiting.take_if(|waiting| waiting.rank <= rank);
         }
-        let until_ms = now_ms.saturating_add(if is_alarm { ALARM_HOLD_MS } else { HOLD_MS });
+        let until_ms =
+            now_ms.saturating_add(if is_alarm { ALARM_HOLD_TIMEOUT_MS } else { HOLD_TIMEOUT_MS });
         self.hold = Some(Hold { holder, rank, sequence, last_ms: now_ms, until_ms });
         match command {
-            SteerCommand::Move(motion) => self.start(now_ms, motion, RENEWAL_MS),
+            SteerCommand::Move(motion) => self.start(now_ms, motion, RENEWAL_TIMEOUT_MS),
             SteerCommand::Step(motion) if self.times_steps => self.start(now_ms, motion, STEP_MS),
             SteerCommand::Stop => vec![self.stop()],
             command => {
@@ -247,7 +248,7 @@ impl Steering {
         (self.stop_ms, self.stop_repeats) = (Some(now_ms.saturating_add(lasts_ms)), 0);
         let before = self.movement;
         if before.is_some_and(|old| {
-            old.motion == motion && now_ms.saturating_sub(old.sent_ms) < RESEND_MS
+            old.motion == motion && now_ms.saturating_sub(old.sent_ms) < RESEND_INTERVAL_MS
         }) {
             return Vec::new();
         }
@@ -278,7 +279,7 @@ impl Steering {
     pub fn stop_failed(&mut self, now_ms: u64) {
         if self.stop_repeats > 0 && self.stop_ms.is_none() {
             self.stop_repeats -= 1;
-            self.stop_ms = Some(now_ms.saturating_add(RENEWAL_MS));
+            self.stop_ms = Some(now_ms.saturating_add(RENEWAL_TIMEOUT_MS));
         }
     }
 

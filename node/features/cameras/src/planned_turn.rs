@@ -6,7 +6,7 @@ use weir_model::journal::EffectKey;
 
 /// A plan's step wants a camera turned to its preset of this name.
 #[derive(Debug, Clone)]
-pub struct PlannedTurn {
+pub struct PlannedRecall {
     pub key: EffectKey,
     pub camera: CameraId,
     pub preset: String,

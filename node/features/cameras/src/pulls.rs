@@ -16,7 +16,7 @@ use weir_model::id::CameraId;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 use weir_video::{CameraFaultKind, Watch, WatchState};
 
-use crate::planned_turn::PlannedTurn;
+use crate::planned_turn::PlannedRecall;
 use crate::service::{CameraUnavailable, NodeVideo};
 
 /// How often it is looked whether the picture is there.
@@ -56,7 +56,7 @@ impl CameraPulls {
         if let Some(preset) = preset.clone() {
             let (key, camera, priority) = (key.clone(), camera.clone(), order.priority);
             let _nobody_steers =
-                self.video.turned.send(PlannedTurn { key, camera, preset, priority });
+                self.video.turned.send(PlannedRecall { key, camera, preset, priority });
         }
         let cease = CancellationToken::new();
         self.live().insert(key.clone(), cease.clone());

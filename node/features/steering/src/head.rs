@@ -21,9 +21,9 @@ use crate::service::{SteeringApi, locked};
 /// For signing in at the camera, and for its answer.
 pub(crate) const ORDER_TIMEOUT: Duration = Duration::from_secs(8);
 /// Until then its session is kept, and its holder is not journaled again.
-const IDLE_MS: u64 = 300_000;
+const IDLE_TIMEOUT_MS: u64 = 300_000;
 /// So long SIP may send again a movement that was not confirmed (RFC 3261, timer F).
-const DOUBT_MS: u64 = 32_000;
+const DOUBT_TIMEOUT_MS: u64 = 32_000;
 const LAST_STOP_TIMEOUT: Duration = Duration::from_secs(1);
 
 type Outcome = Result<(), DriverFailure>;
@@ -130,7 +130,7 @@ impl Head {
     fn finish(&mut self, now_ms: u64, command: &SteerCommand, outcome: &Outcome) -> bool {
         match command {
             SteerCommand::Move(_) if outcome.is_err() && self.target == HeadTarget::Gb => {
-                self.doubt_until_ms = now_ms.saturating_add(DOUBT_MS);
+                self.doubt_until_ms = now_ms.saturating_add(DOUBT_TIMEOUT_MS);
             }
             SteerCommand::Stop if outcome.is_err() || now_ms < self.doubt_until_ms => {
                 self.steering.stop_failed(now_ms);
@@ -261,7 +261,7 @@ impl SteeringApi {
         if !head.queue.is_empty() {
             return Some(NextWork::Send(head.target.clone()));
         }
-        let idle_ms = head.used_ms.saturating_add(IDLE_MS);
+        let idle_ms = head.used_ms.saturating_add(IDLE_TIMEOUT_MS);
         let Some(due_ms) = head.steering.deadline_ms().or((now_ms < idle_ms).then_some(idle_ms))
         else {
             heads.remove(camera);

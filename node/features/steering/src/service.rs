@@ -28,8 +28,8 @@ use crate::site_clocks::SiteClocks;
 
 /// An order that has not arrived within this time is not carried out. Both include the way of
 /// the reply from which the other node's clock is known.
-const GROUND_ORDER_LIFE_MS: u64 = 1_000;
-const SATELLITE_ORDER_LIFE_MS: u64 = 4_000;
+const GROUND_ORDER_AGE_MAX_MS: u64 = 1_000;
+const SATELLITE_ORDER_AGE_MAX_MS: u64 = 4_000;
 /// For presets, searches and descriptions. A recorder takes a request for each stream.
 pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
 const QUERIES_MAX: usize = 8;
@@ -166,8 +166,8 @@ impl SteeringApi {
             self.show(camera).await?;
         }
         let life_ms = match self.is_over_satellite(node) {
-            true => SATELLITE_ORDER_LIFE_MS,
-            false => GROUND_ORDER_LIFE_MS,
+            true => SATELLITE_ORDER_AGE_MAX_MS,
+            false => GROUND_ORDER_AGE_MAX_MS,
         };
         let left_ms = life_ms.checked_sub(self.now_ms() - given_ms).ok_or(SteerFailure::Late)?;
         Ok(estimate().ok_or(SteerFailure::SiteUnreachable)?.saturating_add(left_ms))

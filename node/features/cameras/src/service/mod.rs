@@ -119,7 +119,7 @@ pub struct NodeVideo {
     /// Each camera that a plan's step pulls, and for how long.
     pub pulled: broadcast::Sender<(CameraId, Duration)>,
     /// Each camera that a plan's step turns to a preset.
-    pub turned: broadcast::Sender<crate::planned_turn::PlannedTurn>,
+    pub turned: broadcast::Sender<crate::planned_turn::PlannedRecall>,
     /// Absent where the node's file has no `[webrtc]`.
     viewers: Option<Viewers>,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,

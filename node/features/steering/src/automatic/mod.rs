@@ -15,7 +15,7 @@ use futures_util::stream::FuturesUnordered;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::sleep;
-use weir_cameras::planned_turn::PlannedTurn;
+use weir_cameras::planned_turn::PlannedRecall;
 use weir_core::clock_and_random::wall;
 use weir_core::records::RecordChange;
 use weir_core::tasks::Tasks;
@@ -23,45 +23,45 @@ use weir_media_rules::camera::steering::{SteerCommand, SteerRank};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{CameraId, RecordId};
 
-use self::record::{CameraTurn, CameraTurnEvent, TurnOutcome};
-use self::rules::{Turn, TurnCause};
+use self::record::{PresetRecall, PresetRecallEvent, RecallOutcome};
+use self::rules::{Recall, RecallCause};
 use crate::{Steerer, SteeringApi};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 /// The first outlasts another alarm's hold. They are few, because cameras lock an account after
 /// some wrong passwords.
-const RETRY_DELAYS_S: [u64; 3] = [4, 10, 30];
+const EACH_RETRY_DELAY_S: [u64; 3] = [4, 10, 30];
 /// Further alarms and steps wait until some of these have ended.
 const TURNS_MAX: usize = 256;
 
 pub(crate) fn start(steering: &Arc<SteeringApi>, tasks: &Tasks) {
     let planned = steering.video.turned.subscribe();
-    let turns = Turns { steering: steering.clone(), latest: Mutex::default() };
+    let turns = Recalls { steering: steering.clone(), latest: Mutex::default() };
     tasks.spawn_until_stopped(turns.follow(planned));
 }
 
-struct Turns {
+struct Recalls {
     steering: Arc<SteeringApi>,
     /// The turn that each camera was last asked for, while that is under way.
     latest: Mutex<BTreeMap<CameraId, RecordId>>,
 }
 
-impl Turns {
+impl Recalls {
     fn latest(&self) -> MutexGuard<'_, BTreeMap<CameraId, RecordId>> {
         self.latest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    async fn follow(self, mut planned: Receiver<PlannedTurn>) {
+    async fn follow(self, mut planned: Receiver<PlannedRecall>) {
         let core = &self.steering.core;
         let mut wakeup = core.sites.wakeup(LOOK_INTERVAL).on(core.records.alarm_changes());
         let (mut seen, mut running) = (BTreeSet::new(), FuturesUnordered::new());
         loop {
             let has_room = running.len() < TURNS_MAX;
-            let due: Vec<Turn> = tokio::select! {
+            let due: Vec<Recall> = tokio::select! {
                 Some(()) = running.next() => continue,
                 () = wakeup.wait(), if has_room => self.due(&mut seen),
                 step = planned.recv(), if has_room => match step {
-                    Ok(step) => Turn::of_plan(step, &core.directory()).into_iter().collect(),
+                    Ok(step) => Recall::of_plan(step, &core.directory()).into_iter().collect(),
                     Err(RecvError::Lagged(_)) => continue,
                     Err(RecvError::Closed) => return,
                 },
@@ -73,7 +73,7 @@ impl Turns {
     }
 
     /// The turns of the alarms that are not yet among `seen`, the oldest first.
-    fn due(&self, seen: &mut BTreeSet<RecordId>) -> Vec<Turn> {
+    fn due(&self, seen: &mut BTreeSet<RecordId>) -> Vec<Recall> {
         let core = &self.steering.core;
         let (alarms, directory, now) = (core.records.alarms(), core.directory(), wall());
         let fresh = alarms
@@ -86,13 +86,13 @@ impl Turns {
         fresh.sort_by_key(|(_, raised)| raised.at);
         let known = std::mem::replace(seen, fresh.iter().map(|(id, _)| *id).collect());
         let new = fresh.into_iter().filter(|(id, _)| !known.contains(id));
-        new.flat_map(|(id, raised)| Turn::of_alarm(id, raised, &directory)).collect()
+        new.flat_map(|(id, raised)| Recall::of_alarm(id, raised, &directory)).collect()
     }
 
-    async fn carry_out(&self, turn: Turn) {
+    async fn carry_out(&self, turn: Recall) {
         let core = &self.steering.core;
         // With a journal that cannot be read, the camera is turned all the same.
-        let known = core.records.get::<CameraTurn>(turn.id).await;
+        let known = core.records.get::<PresetRecall>(turn.id).await;
         if known.is_ok_and(|known| known.outcome.is_some()) {
             return;
         }
@@ -102,45 +102,45 @@ impl Turns {
             Ok(outcome) => (outcome, Vec::new()),
             Err(why) => {
                 tracing::warn!(camera = %turn.camera, %why, "摄像机未能转动 / a camera was not turned");
-                (TurnOutcome::Failed, vec![why.zh, why.en])
+                (RecallOutcome::Failed, vec![why.zh, why.en])
             }
         };
         let (alarm, run) = match turn.cause {
-            TurnCause::Alarm(alarm) => (Some(alarm), None),
-            TurnCause::Plan(run) => (None, Some(run)),
+            RecallCause::Alarm(alarm) => (Some(alarm), None),
+            RecallCause::Plan(run) => (None, Some(run)),
         };
         let site = core.directory().cameras.get(&turn.camera).map(|camera| camera.site.clone());
         let (camera, preset) = (turn.camera, turn.preset.name);
-        let event = CameraTurnEvent::Ended { camera, preset, alarm, run, outcome };
-        let change = RecordChange::<CameraTurn>::new(turn.id, event).to(site);
+        let event = PresetRecallEvent::Ended { camera, preset, alarm, run, outcome };
+        let change = RecordChange::<PresetRecall>::new(turn.id, event).to(site);
         core.records.write_or_log(RecordChange { texts, ..change }).await;
     }
 
-    async fn insist(&self, turn: &Turn) -> Result<TurnOutcome, BilingualText> {
+    async fn insist(&self, turn: &Recall) -> Result<RecallOutcome, BilingualText> {
         let core = &self.steering.core;
         let yields = || turn.yields(&core.records.alarms(), &core.directory(), wall());
         if yields() {
-            return Ok(TurnOutcome::Yielded);
+            return Ok(RecallOutcome::Yielded);
         }
         self.latest().insert(turn.camera.clone(), turn.id);
         let mut ended = self.ask(turn).await;
-        for delay_s in RETRY_DELAYS_S {
+        for delay_s in EACH_RETRY_DELAY_S {
             if ended.is_ok() {
                 break;
             }
             sleep(Duration::from_secs(delay_s)).await;
             if self.latest().get(&turn.camera) != Some(&turn.id) || yields() {
-                return Ok(TurnOutcome::Yielded);
+                return Ok(RecallOutcome::Yielded);
             }
             ended = self.ask(turn).await;
         }
         ended
     }
 
-    async fn ask(&self, turn: &Turn) -> Result<TurnOutcome, BilingualText> {
+    async fn ask(&self, turn: &Recall) -> Result<RecallOutcome, BilingualText> {
         let name = match turn.cause {
-            TurnCause::Alarm(_) => "告警 (alarm)",
-            TurnCause::Plan(_) => "预案 (plan)",
+            RecallCause::Alarm(_) => "告警 (alarm)",
+            RecallCause::Plan(_) => "预案 (plan)",
         };
         let steerer = Steerer {
             holder: turn.id.to_string(),
@@ -150,8 +150,8 @@ impl Turns {
         };
         let command = SteerCommand::Preset(turn.preset.token.clone());
         match self.steering.steer(&turn.camera, &steerer, command).await {
-            Ok(steered) if steered.is_waiting => Ok(TurnOutcome::Waiting),
-            Ok(_) => Ok(TurnOutcome::Turned),
+            Ok(steered) if steered.is_waiting => Ok(RecallOutcome::Waiting),
+            Ok(_) => Ok(RecallOutcome::Turned),
             Err(failure) => Err(BilingualText::read(&failure.to_string())),
         }
     }

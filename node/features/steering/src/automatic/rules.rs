@@ -1,6 +1,6 @@
 //! Which presets an alarm or a plan's step wants, and which of two has the better claim.
 
-use weir_cameras::planned_turn::PlannedTurn;
+use weir_cameras::planned_turn::PlannedRecall;
 use weir_dispatch::alarm::{Alarm, RaisedAlarm};
 use weir_model::directory::{CameraPreset, Directory};
 use weir_model::id::{ActivationId, CameraId, Hash, RecordId, SiteId, StationId, WallMs};
@@ -12,17 +12,17 @@ const ALARM_AGE_MAX_MS: u64 = 120_000;
 const INPUT_KEY: &str = "input/";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum TurnCause {
+pub(super) enum RecallCause {
     Alarm(RecordId),
     Plan(ActivationId),
 }
 
 /// One camera is to go to one preset, once.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Turn {
+pub(super) struct Recall {
     /// The same on every node and in every life.
     pub(super) id: RecordId,
-    pub(super) cause: TurnCause,
+    pub(super) cause: RecallCause,
     pub(super) camera: CameraId,
     pub(super) preset: CameraPreset,
     pub(super) priority: Priority,
@@ -55,11 +55,11 @@ pub(super) fn fresh<'a>(alarm: &'a Alarm, own: &SiteId, now: WallMs) -> Option<&
     })
 }
 
-impl Turn {
+impl Recall {
     pub(super) fn of_alarm(id: RecordId, alarm: &RaisedAlarm, directory: &Directory) -> Vec<Self> {
         let turn = |(camera, preset)| Self {
             id: turn_id(&id.0, &camera),
-            cause: TurnCause::Alarm(id),
+            cause: RecallCause::Alarm(id),
             camera,
             preset,
             priority: priority(alarm),
@@ -68,11 +68,11 @@ impl Turn {
     }
 
     /// `None`: the camera has no such preset, and is only shown.
-    pub(super) fn of_plan(planned: PlannedTurn, directory: &Directory) -> Option<Self> {
-        let PlannedTurn { key, camera, preset, priority } = planned;
+    pub(super) fn of_plan(planned: PlannedRecall, directory: &Directory) -> Option<Self> {
+        let PlannedRecall { key, camera, preset, priority } = planned;
         let preset = directory.camera_settings(camera.as_str()).preset(&preset)?.clone();
         let id = turn_id(key.to_string().as_bytes(), &camera);
-        Some(Self { id, cause: TurnCause::Plan(key.activation), camera, preset, priority })
+        Some(Self { id, cause: RecallCause::Plan(key.activation), camera, preset, priority })
     }
 
     /// Whether a graver alarm, which lasts and which nobody has seen yet, wants the camera.

@@ -107,11 +107,11 @@ impl Site {
         rules::turn_id(&id.0, &dome())
     }
 
-    fn outcome(&self, turn: RecordId) -> Option<TurnOutcome> {
-        self.rig.block_on(self.rig.core.records.get::<CameraTurn>(turn)).unwrap().outcome
+    fn outcome(&self, turn: RecordId) -> Option<RecallOutcome> {
+        self.rig.block_on(self.rig.core.records.get::<PresetRecall>(turn)).unwrap().outcome
     }
 
-    fn ended(&self, turn: RecordId) -> TurnOutcome {
+    fn ended(&self, turn: RecordId) -> RecallOutcome {
         self.rig.until("the turn is in the journal", || self.outcome(turn).is_some());
         self.outcome(turn).unwrap()
     }
@@ -143,22 +143,22 @@ fn door() -> AlarmCause {
 #[test]
 fn each_alarm_turns_the_camera_to_its_preset_once_and_not_again_after_a_restart() {
     let mut site = Site::start();
-    assert_eq!(site.ended(site.raise(door())), TurnOutcome::Turned);
+    assert_eq!(site.ended(site.raise(door())), RecallOutcome::Turned);
     site.rig.advance(MOMENT);
     site.restart();
     let showing = AlarmCause { key: "other".into(), cameras: vec![dome()], ..door() };
-    assert_eq!(site.ended(site.raise(showing)), TurnOutcome::Turned);
+    assert_eq!(site.ended(site.raise(showing)), RecallOutcome::Turned);
     site.rig.advance(MOMENT);
-    assert_eq!(site.ended(site.raise(gauge(Level::Blue))), TurnOutcome::Turned);
+    assert_eq!(site.ended(site.raise(gauge(Level::Blue))), RecallOutcome::Turned);
     assert_eq!(site.told(), [2, 3, 1]);
 }
 
 #[test]
 fn a_lesser_alarm_leaves_the_camera_to_a_graver_one_that_nobody_has_seen() {
     let site = Site::start();
-    assert_eq!(site.ended(site.raise(gauge(Level::Red))), TurnOutcome::Turned);
+    assert_eq!(site.ended(site.raise(gauge(Level::Red))), RecallOutcome::Turned);
     site.rig.advance(MOMENT);
-    assert_eq!(site.ended(site.raise(door())), TurnOutcome::Yielded);
+    assert_eq!(site.ended(site.raise(door())), RecallOutcome::Yielded);
     assert_eq!(site.told(), [1]);
 }
 
@@ -172,7 +172,7 @@ fn a_camera_that_fails_is_asked_a_few_times_and_then_the_journal_says_so() {
         site.rig.advance(MOMENT);
         site.outcome(turn).is_some()
     });
-    assert_eq!((site.ended(turn), site.told()), (TurnOutcome::Failed, vec![2; 4]));
+    assert_eq!((site.ended(turn), site.told()), (RecallOutcome::Failed, vec![2; 4]));
 }
 
 #[test]
@@ -183,9 +183,9 @@ fn a_turn_that_failed_does_not_take_the_camera_back_from_a_later_one() {
     site.rig.until("the first try", || site.told().len() == 1);
     site.device.is_off.store(false, Ordering::Relaxed);
     let second = site.raise(AlarmCause { level: Some(Level::Red), ..door() });
-    assert_eq!(site.ended(second), TurnOutcome::Turned);
+    assert_eq!(site.ended(second), RecallOutcome::Turned);
     site.rig.advance(MOMENT);
-    assert_eq!((site.ended(first), site.told()), (TurnOutcome::Yielded, vec![1, 2]));
+    assert_eq!((site.ended(first), site.told()), (RecallOutcome::Yielded, vec![1, 2]));
 }
 
 #[test]
@@ -196,11 +196,15 @@ fn a_step_turns_the_camera_only_to_a_preset_that_it_has() {
         let key = EffectKey { activation: ActivationId([7; 16]), step, target, attempt };
         let turn = rules::turn_id(key.to_string().as_bytes(), &dome());
         let (preset, priority) = (preset.to_owned(), Priority::Alert);
-        site.api.video.turned.send(PlannedTurn { key, camera: dome(), preset, priority }).unwrap();
+        site.api
+            .video
+            .turned
+            .send(PlannedRecall { key, camera: dome(), preset, priority })
+            .unwrap();
         turn
     };
     let (unknown, known) = (pull("闸门", 1), pull("全景", 2));
-    assert_eq!((site.ended(known), site.outcome(unknown)), (TurnOutcome::Turned, None));
+    assert_eq!((site.ended(known), site.outcome(unknown)), (RecallOutcome::Turned, None));
     assert_eq!(site.told(), [3]);
 }
 
