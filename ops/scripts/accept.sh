@@ -132,6 +132,8 @@ if [[ $1 == video ]]; then
     bash ops/scripts/packages.sh video
     install_video_peers
     cargo nextest run --workspace --locked --cargo-profile weir -E 'test(/^calls::cameras::/)'
+    cargo build --locked --manifest-path tests/gb-device/Cargo.toml --target-dir target/gb-device
+    export FOREIGN_GB_DEVICE=$PWD/target/gb-device/debug/foreign-gb-device
     exec node --experimental-websocket tests/browser/video.mjs "$WEIR_PROGRAMS/weir" \
         "$video_peers/bin" "$PWD/target/video"
 fi

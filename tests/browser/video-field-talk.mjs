@@ -10,7 +10,8 @@ import { openEdge } from './video-edge.mjs';
 import { judge, PATIENCE_S, signIn } from './video-judge.mjs';
 import { ORIGIN, PERSON, until } from './video-sources.mjs';
 
-const [DISPATCHER_HZ, UNIT_HZ, NEAR_HZ] = [440, 1_000, 30];
+export const DISPATCHER_HZ = 440;
+const [UNIT_HZ, NEAR_HZ] = [1_000, 30];
 const DYKE_ORIGIN = 'https://127.0.0.1:18453';
 const DYKE_NODE = `https = "127.0.0.1:18453"
 [webrtc]
@@ -25,12 +26,15 @@ name_zh = "七号堤段"
 prefix = "7"
 class = "reservoir"
 nodes = ["r7"]
-[[extension]]
+`;
+const TELEPHONE = `[[extension]]
 number = "1101"
 site = "HQ"
 kind = "console"
 owner = "${PERSON.person}"
 `;
+
+export const giveTelephone = (stage) => stage.enter(stage.directory.includes(TELEPHONE) ? '' : TELEPHONE);
 
 /** Runs before a page: its microphone says a tone, and `heard` tells what its audio elements play. */
 function furnish(hz) {
@@ -64,7 +68,7 @@ function furnish(hz) {
   };
 }
 
-async function open(browser, hz, options) {
+export async function open(browser, hz, options) {
   const permissions = ['camera', 'microphone'];
   const page = await browser.newPage({ ignoreHTTPSErrors: true, locale: 'zh-CN', permissions, ...options });
   page.setDefaultTimeout(PATIENCE_S * 1_000);
@@ -159,6 +163,7 @@ async function atAnotherSite(stage, browser, desk) {
 async function talk(stage) {
   await openEdge(stage);
   await stage.enter(ENTRIES);
+  await giveTelephone(stage);
   stage.join('r7', 'R7', `listen = "127.0.0.1:17420"\n${DYKE_NODE}`);
   const args = [...ARGS, ...LOOPBACK, '--use-fake-device-for-media-stream', '--autoplay-policy=no-user-gesture-required'];
   const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args });

@@ -62,16 +62,20 @@ export async function sees(browser, { id, colour, shown = colour, hasBFrames }, 
   });
 }
 
+export async function hearsTone(browser, wanted) {
+  await until('its tone', 20, async () => {
+    const hz = await browser.run(hear);
+    if (Math.abs(hz - wanted) > 30) throw new Error(`${hz} Hz`);
+    return true;
+  });
+}
+
 export async function hears(browser, source, way) {
   await press(browser, `tile-${source.id}`);
   try {
     await press(browser, `picture-${source.id}-sound`);
     await sees(browser, source, way, 'dialog[open]');
-    await until('its tone', 20, async () => {
-      const hz = await browser.run(hear);
-      if (Math.abs(hz - source.hz) > 30) throw new Error(`${hz} Hz`);
-      return true;
-    });
+    await hearsTone(browser, source.hz);
   } finally {
     await press(browser, 'picture-close');
   }

@@ -9,6 +9,7 @@ export const ORIGIN = 'https://127.0.0.1:18443';
 export const PERSON = { person: 'lin.guodong', password: 'a-long-enough-password' };
 export const RTSP = 'rtsp://127.0.0.1:18554';
 export const KEY = 'k7pm2xq9w4td8hzc';
+export const GB_PORT = 15_090;
 const RTMP = 'rtmp://127.0.0.1:11935';
 
 export const H264 = '-c:v libx264 -preset ultrafast -tune zerolatency -profile:v baseline';
@@ -187,6 +188,10 @@ listen = "127.0.0.1:17500"
 [sip]
 listen = "127.0.0.1:15060"
 rtp = [30000, 30999]
+[gb28181]
+listen = "127.0.0.1:${GB_PORT}"
+id = "34020000002000000001"
+media_ports = [32000, 32199]
 [cameras]
 secrets = "$FOLDER/keys.toml"
 rtmp = "127.0.0.1:11935"

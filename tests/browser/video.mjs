@@ -2,18 +2,22 @@
 // `PARTS`: functions of the stage and the part's name, which tell what they find through `judge`.
 //
 //   video.mjs WEIR PEERS FOLDER      VIDEO_ONLY=PATTERN plays only the parts that match
+//
+// The fakes lie beside WEIR, and FOREIGN_GB_DEVICE names the program of tests/gb-device.
 import { mkdirSync, rmSync } from 'node:fs';
 
 import { PARTS as EDGE } from './video-edge.mjs';
 import { PARTS as FIELD } from './video-field.mjs';
 import { PARTS as FIELD_TALK } from './video-field-talk.mjs';
 import { PARTS as FOOTAGE } from './video-footage.mjs';
+import { PARTS as GB28181 } from './video-gb28181.mjs';
 import { failures, judge } from './video-judge.mjs';
+import { PARTS as ONVIF } from './video-onvif.mjs';
 import { Stage } from './video-sources.mjs';
 import { PARTS as STRANGERS } from './video-strangers.mjs';
 import { PARTS as WATCHING } from './video-watching.mjs';
 
-const PARTS = { ...WATCHING, ...STRANGERS, ...FOOTAGE, ...FIELD, ...EDGE, ...FIELD_TALK };
+const PARTS = { ...WATCHING, ...STRANGERS, ...FOOTAGE, ...FIELD, ...EDGE, ...FIELD_TALK, ...GB28181, ...ONVIF };
 
 const [weir, peers, folder] = process.argv.slice(2);
 const only = new RegExp(process.env.VIDEO_ONLY ?? '');
