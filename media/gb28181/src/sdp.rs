@@ -2,6 +2,8 @@
 
 use core::net::{IpAddr, SocketAddr};
 
+use weir_model::text;
+
 use crate::id::GbId;
 
 /// The most bytes in a description that is read.
@@ -63,10 +65,11 @@ pub enum GbPayload {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "SDP 中没有可用的 {0}，请检查对方的传输方式和编码设置 / the SDP has no usable {0}; \
-     check the other side's settings of transport and codec"
-)]
+#[error("{}", text!(
+    "SDP 中没有可用的 {part}，请检查对方的传输方式和编码设置",
+    "the SDP has no usable {part}; check the other side's settings of transport and codec",
+    part = .0
+))]
 pub struct GbSdpError(pub &'static str);
 
 impl GbTransport {

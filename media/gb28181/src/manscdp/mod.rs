@@ -8,6 +8,8 @@ mod read;
 mod tests;
 mod write;
 
+use weir_model::text;
+
 pub use charset::Charset;
 
 use crate::id::GbId;
@@ -206,14 +208,15 @@ pub struct PtzPreset {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ManscdpError {
-    #[error(
-        "消息过长，请让设备分批发送目录 / the message is too long; \
-         have the device send its catalogue in parts"
-    )]
+    #[error("{}", text!(
+        "消息过长，请让设备分批发送目录",
+        "the message is too long; have the device send its catalogue in parts"
+    ))]
     TooLong,
-    #[error(
-        "消息中没有可读的 {0}，请检查设备的国标设置和固件 / the message has no readable {0}; \
-         check the device's GB/T 28181 settings and firmware"
-    )]
+    #[error("{}", text!(
+        "消息中没有可读的 {part}，请检查设备的国标设置和固件",
+        "the message has no readable {part}; check the device's GB/T 28181 settings and firmware",
+        part = .0
+    ))]
     Unreadable(&'static str),
 }

@@ -1,3 +1,5 @@
+//! Messages as makers write them, damaged ones too.
+
 use proptest::prelude::*;
 
 use super::*;

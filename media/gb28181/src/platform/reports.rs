@@ -11,11 +11,11 @@ use crate::manscdp::{AnsweredCommand, DeviceAlarm, Manscdp, ManscdpBody};
 
 pub(super) const TOPICS: [SubscriptionTopic; 3] =
     [SubscriptionTopic::Catalog, SubscriptionTopic::Alarms, SubscriptionTopic::Positions];
-const SUBSCRIPTION_S: u32 = 600;
+const SUBSCRIPTION_DURATION_S: u32 = 600;
 const RENEWAL_DELAY_MIN_MS: u64 = 5_000;
 /// Longer than a transaction, whose end the driver reports.
 const SUBSCRIBE_RETRY_DELAY_MS: u64 = 60_000;
-const ALARM_MEMORY_MS: u64 = 600_000;
+const ALARM_MEMORY_DURATION_MS: u64 = 600_000;
 const SEEN_ALARMS_MAX: usize = 1_024;
 
 #[derive(Debug)]
@@ -81,7 +81,7 @@ impl Platform {
         alarm.time.is_empty().then_some(sn).hash(&mut hasher);
         let (fingerprint, now_ms) = (hasher.finish(), self.now_ms);
         let Some(device) = self.devices.get_mut(&key.device) else { return };
-        device.alarms.retain(|seen| now_ms < seen.at_ms + ALARM_MEMORY_MS);
+        device.alarms.retain(|seen| now_ms < seen.at_ms + ALARM_MEMORY_DURATION_MS);
         if device.alarms.iter().any(|seen| seen.fingerprint == fingerprint) {
             return;
         }
@@ -116,7 +116,7 @@ impl Platform {
         let timer = Timer::Subscription(id, topic);
         let (is_new, expires_s) = if is_wanted {
             self.timers.set(timer, self.now_ms + SUBSCRIBE_RETRY_DELAY_MS);
-            (device.subscriptions.insert(topic), SUBSCRIPTION_S)
+            (device.subscriptions.insert(topic), SUBSCRIPTION_DURATION_S)
         } else {
             self.timers.clear(timer);
             if !device.subscriptions.remove(&topic) {
@@ -137,7 +137,7 @@ impl Platform {
         let device = self.devices.get_mut(&id);
         let Some(device) = device.filter(|it| it.subscriptions.contains(&topic)) else { return };
         let delay_ms = match granted_s.filter(|granted_s| *granted_s > 0) {
-            Some(granted_s) => u64::from(granted_s.min(SUBSCRIPTION_S)) * 750,
+            Some(granted_s) => u64::from(granted_s.min(SUBSCRIPTION_DURATION_S)) * 750,
             None => {
                 device.subscriptions.remove(&topic);
                 self.tell(PlatformEvent::SubscriptionFailed(id, topic));

@@ -1,3 +1,5 @@
+//! The platform in virtual time.
+
 use core::net::SocketAddr;
 
 use super::{

@@ -6,7 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use weir_media_rules::sip::registrar::Source;
 
 use super::dialog::{DialogHead, contact, token};
-use super::state::{DIALOGS_MAX, Dialog, DialogKind, EndpointState, Owner};
+use super::state::{DIALOGS_MAX, DialogKind, EndpointState, OwnedDialog, Owner};
 use super::types::{Content, EndpointEvent, ExchangeId, Peer, ReceivedRequest};
 use crate::message::head::{Address, MessageHead, Name, TEXT_BYTES_MAX};
 use crate::message::response::{SipResponse, phrase};
@@ -166,11 +166,11 @@ impl EndpointState {
         self.tell(&owner, EndpointEvent::Request(told));
         self.sessions.insert(request.call_id.clone(), id);
         let (kind, cseq) = (DialogKind::Called(invite), self.first_cseq());
-        self.dialogs.insert(id, Dialog { owner, head, kind, cseq });
+        self.dialogs.insert(id, OwnedDialog { owner, head, kind, cseq });
         self.wake_at(now_ms + TRANSACTION_TIMEOUT_MS, id);
     }
 
-    fn session_of(&mut self, peer: Peer, call_id: &str) -> Option<(ExchangeId, &mut Dialog)> {
+    fn session_of(&mut self, peer: Peer, call_id: &str) -> Option<(ExchangeId, &mut OwnedDialog)> {
         let id = *self.sessions.get(call_id)?;
         let dialog = self.dialogs.get_mut(&id)?;
         (dialog.head.peer.host() == peer.host()).then_some((id, dialog))
@@ -228,7 +228,8 @@ impl EndpointState {
             (Method::Subscribe, _) if code < 300 && self.dialogs.len() < DIALOGS_MAX => {
                 response = response.with("Contact", self.own_contact(peer, &request));
                 let (head, cseq) = (DialogHead::called(peer, &request, &tag), self.first_cseq());
-                self.dialogs.insert(id, Dialog { owner, head, kind: DialogKind::Lasting, cseq });
+                self.dialogs
+                    .insert(id, OwnedDialog { owner, head, kind: DialogKind::Lasting, cseq });
             }
             _ => {}
         }
@@ -237,12 +238,13 @@ impl EndpointState {
     }
 
     fn respond_to_invite(&mut self, id: ExchangeId, mut response: SipResponse) {
-        if let Some(Dialog { kind: DialogKind::Called(invite), head, .. }) = self.dialogs.get(&id)
+        if let Some(OwnedDialog { kind: DialogKind::Called(invite), head, .. }) =
+            self.dialogs.get(&id)
             && response.code < 300
         {
             response = response.with("Contact", self.own_contact(head.peer, invite.request()));
         }
-        let Some(Dialog { kind: DialogKind::Called(invite), .. }) = self.dialogs.get_mut(&id)
+        let Some(OwnedDialog { kind: DialogKind::Called(invite), .. }) = self.dialogs.get_mut(&id)
         else {
             return;
         };

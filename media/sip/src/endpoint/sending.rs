@@ -4,7 +4,7 @@ use weir_media_rules::sip::registrar::Source;
 
 use super::dialog::{DialogHead, RequestLine, token};
 use super::receiving::expires_s;
-use super::state::{DIALOGS_MAX, Dialog, DialogKind, EndpointState, Owner};
+use super::state::{DIALOGS_MAX, DialogKind, EndpointState, OwnedDialog, Owner};
 use super::types::{Content, EndpointEvent, ExchangeId, Peer};
 use crate::message::{Method, Response};
 use crate::transaction::client::{ClientTransactions, Purpose, TRANSACTION_TIMEOUT_MS};
@@ -14,7 +14,7 @@ use crate::transaction::output::SipOutput;
 const SENT_MAX: usize = 32_768;
 
 #[derive(Debug, Default, PartialEq, Eq)]
-enum Progress {
+enum SentProgress {
     #[default]
     Trying,
     /// A provisional response came, so an INVITE can be cancelled.
@@ -31,7 +31,7 @@ pub(super) struct SentRequest {
     line: RequestLine,
     content: Content,
     repeats: ClientTransactions,
-    progress: Progress,
+    progress: SentProgress,
 }
 
 impl SentRequest {
@@ -77,7 +77,7 @@ impl EndpointState {
             if sent.is_invite() {
                 self.sessions.insert(head.call_id.clone(), id);
             }
-            self.dialogs.insert(id, Dialog { owner, head, kind, cseq });
+            self.dialogs.insert(id, OwnedDialog { owner, head, kind, cseq });
         }
         self.send(id, sent);
         id
@@ -136,7 +136,7 @@ impl EndpointState {
     }
 
     fn fail(&mut self, id: ExchangeId, sent: &SentRequest, code: u16) {
-        if matches!(sent.progress, Progress::Acknowledged { .. }) {
+        if matches!(sent.progress, SentProgress::Acknowledged { .. }) {
             return;
         }
         if sent.is_invite() {
@@ -165,7 +165,7 @@ impl EndpointState {
         let Some(sent) = self.sent.get_mut(&id) else { return };
         let mut outputs = Vec::new();
         let (is_over, next_ms) = match sent.progress {
-            Progress::Acknowledged { until_ms, .. } => (until_ms <= now_ms, until_ms),
+            SentProgress::Acknowledged { until_ms, .. } => (until_ms <= now_ms, until_ms),
             _ => (!sent.repeats.tick(now_ms, &mut outputs).is_empty(), sent.repeats.next_ms()),
         };
         for output in outputs {
@@ -186,7 +186,7 @@ impl EndpointState {
         let Some(sent) = self.sent.get_mut(&id) else { return };
         if sent.line.method == "MESSAGE" {
             self.take_sent(id);
-        } else if sent.owner.take().is_some() && sent.progress == Progress::Proceeding {
+        } else if sent.owner.take().is_some() && sent.progress == SentProgress::Proceeding {
             self.cancel(id);
         }
     }
@@ -207,12 +207,12 @@ impl EndpointState {
             return self.transport.metrics.responses_unmatched.increment();
         };
         match &sent.progress {
-            Progress::Acknowledged { ack, .. } if response.code >= 200 => {
+            SentProgress::Acknowledged { ack, .. } if response.code >= 200 => {
                 self.transport.send(sent.head.peer.hop(), ack.clone());
             }
             _ if response.code >= 200 => self.finish(id, response),
-            Progress::Trying if sent.is_invite() => {
-                sent.progress = Progress::Proceeding;
+            SentProgress::Trying if sent.is_invite() => {
+                sent.progress = SentProgress::Proceeding;
                 sent.repeats.proceed(self.clock.now_ms(), &response.branch);
                 if sent.owner.is_none() {
                     self.cancel(id);
@@ -249,7 +249,7 @@ impl EndpointState {
         }
         if let Some(ack) = ack {
             let until_ms = self.clock.now_ms() + TRANSACTION_TIMEOUT_MS;
-            let progress = Progress::Acknowledged { ack, until_ms };
+            let progress = SentProgress::Acknowledged { ack, until_ms };
             self.wake_at(until_ms, id);
             self.branches.insert(sent.branch_key(), id);
             self.sent.insert(id, SentRequest { progress, ..sent });

@@ -34,7 +34,7 @@ pub(super) enum DialogKind {
     Established,
 }
 
-pub(super) struct Dialog {
+pub(super) struct OwnedDialog {
     pub(super) owner: Owner,
     pub(super) head: DialogHead,
     pub(super) kind: DialogKind,
@@ -51,7 +51,7 @@ pub(super) struct EndpointState {
     pub(super) first_owner: Owner,
     /// The others, by the host and the user whose requests they get.
     pub(super) owners: BTreeMap<(IpAddr, String), Owner>,
-    pub(super) dialogs: BTreeMap<ExchangeId, Dialog>,
+    pub(super) dialogs: BTreeMap<ExchangeId, OwnedDialog>,
     /// The dialogs of INVITEs, by Call-ID. Devices get tags wrong, so the host stands for them.
     pub(super) sessions: HashMap<String, ExchangeId>,
     pub(super) sent: BTreeMap<ExchangeId, SentRequest>,
@@ -162,7 +162,7 @@ impl EndpointState {
     }
 
     fn tick_invite(&mut self, now_ms: u64, id: ExchangeId) {
-        let Some(Dialog { kind: DialogKind::Called(invite), owner, .. }) =
+        let Some(OwnedDialog { kind: DialogKind::Called(invite), owner, .. }) =
             self.dialogs.get_mut(&id)
         else {
             return;
@@ -200,7 +200,7 @@ impl EndpointState {
         }
     }
 
-    pub(super) fn forget(&mut self, id: ExchangeId) -> Option<Dialog> {
+    pub(super) fn forget(&mut self, id: ExchangeId) -> Option<OwnedDialog> {
         let dialog = self.dialogs.remove(&id)?;
         if self.sessions.get(&dialog.head.call_id) == Some(&id) {
             self.sessions.remove(&dialog.head.call_id);

@@ -36,7 +36,7 @@ pub use ports::{MediaLink, MediaPort, MediaPorts};
 /// Whoever has one more order or invitation waits.
 const ORDERS_MAX: usize = 1_024;
 const EVENTS_MAX: usize = 1_024;
-const BEIJING_OFFSET_S: i64 = 8 * 3_600;
+const BEIJING_HOURS_AHEAD: i64 = 8;
 
 #[derive(Debug, Clone)]
 pub struct DriverConfig {
@@ -236,7 +236,7 @@ impl PlatformDriver {
 
 /// Beijing time without a zone, as GB/T 28181 writes every time: `2024-01-31T08:00:00`.
 pub(crate) fn local_time(unix_ms: u64) -> String {
-    let seconds = i64::try_from(unix_ms / 1_000).unwrap_or(0) + BEIJING_OFFSET_S;
+    let seconds = i64::try_from(unix_ms / 1_000).unwrap_or(0) + BEIJING_HOURS_AHEAD * 3_600;
     let Ok(at) = time::OffsetDateTime::from_unix_timestamp(seconds) else { return String::new() };
     let (year, month, day) = (at.year(), u8::from(at.month()), at.day());
     format!("{year:04}-{month:02}-{day:02}T{:02}:{:02}:{:02}", at.hour(), at.minute(), at.second())

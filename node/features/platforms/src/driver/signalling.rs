@@ -11,7 +11,7 @@ use super::hub::{LastRegister, PlatformHub, RequestPurpose};
 use super::{DriverEvent, KnockReason, local_time};
 
 /// For a REGISTER that names no time.
-const EXPIRES_S: u32 = 3_600;
+const REGISTRATION_DURATION_S: u32 = 3_600;
 
 fn flow_of(peer: Peer) -> DeviceFlow {
     DeviceFlow { address: peer.address, connection: peer.connection }
@@ -64,7 +64,8 @@ impl PlatformHub {
         let Some(device) = listed else {
             return self.driver.endpoint.respond(id, 403, Content::default());
         };
-        let (flow, expires_s) = (flow_of(peer), request.expires_s.unwrap_or(EXPIRES_S));
+        let (flow, expires_s) =
+            (flow_of(peer), request.expires_s.unwrap_or(REGISTRATION_DURATION_S));
         // Devices set their clocks by it.
         let now_ms = wall().0;
         let date = format!("{}.{:03}", local_time(now_ms), now_ms % 1_000);
