@@ -40,6 +40,7 @@
   /** A page may be large and its link thin, so it is read again only when this changes. */
   const revision = $derived([listedMs, device.channels, device.cameras, device.state].join());
   const isCurrent = $derived(shownPath === catalogue.pagePath && page.error === null);
+  const trouble = $derived(adoption.trouble ?? refreshing.trouble);
   const model = $derived([device.manufacturer, device.model, device.firmware].join(' ').trim());
 
   async function read() {
@@ -53,7 +54,7 @@
   }
 
   async function adopt(all: boolean) {
-    isAskedToConfirm = false;
+    [isAskedToConfirm, askedAtMs] = [false, null];
     await (all ? catalogue.adoptFound() : catalogue.adoptChosen());
     await Promise.all([read(), onread()]);
   }
@@ -130,11 +131,11 @@
     {/if}
   </Layout>
   {#snippet actions()}
+    {#if trouble !== null}<div class="trouble"><Trouble text={trouble} /></div>{/if}
     <div class="grow outcome" role="status" data-testid="catalogue-outcome">
       {#if adoption.busy}{w('adopting', { n: catalogue.adopted ?? 0 })}
       {:else if askedAtMs === listedMs}{w('refreshing')}
       {:else if catalogue.adopted}{w('adopted', { n: catalogue.adopted })}{/if}
-      <Trouble text={adoption.trouble ?? refreshing.trouble} />
     </div>
     <button type="button" onclick={onclose}>{t('dialog.close')}</button>
     {#if may.configure()}
@@ -161,6 +162,10 @@
 </Dialog>
 
 <style>
+  .trouble {
+    flex: 1 0 100%;
+  }
+
   .outcome {
     flex-basis: 12rem;
     align-self: center;

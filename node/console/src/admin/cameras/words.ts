@@ -30,7 +30,7 @@ export const w = translator({
     '密码不对：请核对设备和节点的摄像机凭据文件',
     'Wrong password: compare the device with the node’s [cameras] secrets',
   ],
-  tries: ['{n} 次，最近 {ago}', 'Tries: {n}, the last {ago}'],
+  tries: ['{n} 次，最近一次：{ago}', 'Tries: {n}, the last {ago}'],
   add: ['添加', 'Add'],
   drafted: ['已在草稿中', 'In the draft'],
   channelsOf: ['通道 {cameras}/{n}', 'Channels {cameras}/{n}'],
