@@ -6,7 +6,7 @@ import { build, defineConfig, type Plugin } from 'vite';
 const NODE = 'http://127.0.0.1:7480';
 
 /** `guest/NAME.html` is served as `/g/{site}/NAME`. */
-const GUEST_PAGES = ['check', 'field'];
+const GUEST_PAGES = ['check', 'field', 'meet'];
 
 /** Writes the field page's service worker, beginning with the files that it keeps. */
 const fieldWorker = (root: string): Plugin => ({

@@ -1,7 +1,7 @@
 // The question for the unit's state, which is also the page's test of coverage and its clock.
 
-import { repeat } from './repeat';
-import { type Access, parsed, type Refusal, refusalOf, request } from './request';
+import { repeat } from '../kit/repeat';
+import { type Access, type Answer, parsed, request } from '../kit/request';
 
 const BUSY_INTERVAL_MS = 2_000;
 const IDLE_INTERVAL_MS = 5_000;
@@ -18,6 +18,15 @@ export interface UnitState {
   is_sending: boolean;
   is_watched: boolean;
   is_talking: boolean;
+}
+
+type Refusal = 'expired' | 'invalid';
+
+/** Only the site's own word ends a link. After any other failure the page tries again. */
+function refusalOf({ status, text }: Answer): Refusal | null {
+  if (status !== 401) return null;
+  if (text.includes('field-link-expired')) return 'expired';
+  return text.includes('field-link-invalid') ? 'invalid' : null;
 }
 
 /** `unavailable`: the mobile has coverage, and the site does not serve. */

@@ -1,9 +1,9 @@
 // The field unit's page, for a dyke at night: the state in big words, and one big button.
 
 import { say } from '../kit/language';
-import { element, showPage } from '../kit/page';
+import { element, linkToken, showPage, write } from '../kit/page';
 import { notesOf, warningsOf } from './notes';
-import { button, write, writeLines } from './parts';
+import { button, writeLines } from './parts';
 import { ReportForm } from './patrol/form';
 import { Rounds } from './patrol/rounds';
 import { Unit } from './unit';
@@ -12,9 +12,7 @@ import { clock, HEADLINES, WORDS } from './words';
 /** Rain and sleeves press buttons, so stopping takes a second press within this time. */
 const CONFIRM_TIMEOUT_MS = 4_000;
 
-// A text message may glue punctuation to the end of a link.
-const token = /^#([\w-]*)/.exec(location.hash)?.[1] ?? '';
-const access = { base: new URL('field/', location.href).href, token };
+const access = { base: new URL('field/', location.href).href, token: linkToken() };
 const video = element('video', { 'aria-hidden': 'true' });
 const unit = new Unit(access, video, show);
 const rounds = new Rounds(unit, show);

@@ -10,11 +10,6 @@ export function button(name: string, label: string, onPress: () => void, kind = 
   return made;
 }
 
-/** Text that has not changed is left alone, or a screen reader would say it again. */
-export function write(node: Node, text: string) {
-  if (node.textContent !== text) node.textContent = text;
-}
-
 export function writeLines(list: HTMLElement, lines: string[]) {
   list.hidden = lines.length === 0;
   if (list.textContent === lines.join('')) return;

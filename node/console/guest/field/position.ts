@@ -1,7 +1,7 @@
 // Where the mobile is. It is followed only while the unit sends or writes a report.
 
 import type { Reason } from '../kit/obstacle';
-import { type Access, asJson, request } from './request';
+import { type Access, asJson, request } from '../kit/request';
 
 const SEND_INTERVAL_MS = 5_000;
 const SEND_TIMEOUT_MS = 10_000;

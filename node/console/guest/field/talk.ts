@@ -1,7 +1,7 @@
 // The unit's side of talk-back: a line that is connected while the node says that a dispatcher
 // wants to talk. The node answers the call; the page only carries the sound.
 
-import { ask } from '../kit/site';
+import { ask, stateOf } from '../kit/site';
 
 const CONNECT_TIMEOUT_MS = 8_000;
 const BROKEN = ['disconnected', 'failed', 'closed'];
@@ -19,11 +19,6 @@ interface Line {
   sender: RTCRtpSender;
   beganMs: number;
 }
-
-/** Older browsers tell only the state of ICE, without that of DTLS. */
-const stateOf = (peer: RTCPeerConnection): string => (
-  peer.connectionState ?? peer.iceConnectionState
-);
 
 const isConnected = ({ peer }: Line) => ['connected', 'completed'].includes(stateOf(peer));
 

@@ -1,13 +1,13 @@
 // The parts of a field unit, and how each follows the others.
 
+import type { Access } from '../kit/request';
+import { ScreenLock } from '../kit/screen';
 import { Camera } from './camera';
 import { Contact, type Reach } from './contact';
 import { Backlog, type BacklogState } from './late/backlog';
 import { Outbox } from './patrol/outbox';
 import { Position } from './position';
-import type { Access } from './request';
 import { headlineOf } from './rules';
-import { ScreenLock } from './screen';
 import { TalkBack } from './talk';
 import { Uplink } from './uplink';
 

@@ -1,8 +1,8 @@
 // The live picture: one WHIP session (RFC 9725) after another, for as long as there is a stream.
 
-import { isConnected } from '../kit/site';
+import { type Access, request } from '../kit/request';
+import { hasWebRtc, isConnected } from '../kit/site';
 import type { UnitState } from './contact';
-import { type Access, request } from './request';
 import { encodingFor, stepAfter } from './rules';
 
 const OFFER_TIMEOUT_MS = 15_000;
@@ -29,7 +29,7 @@ export class Uplink {
   ) {}
 
   get isSupported() {
-    return Boolean(window.RTCPeerConnection?.prototype.addTransceiver);
+    return hasWebRtc();
   }
 
   get isConnected() {

@@ -58,7 +58,7 @@ export const adviceFor = (reason: Reason): Words => ADVICE[reason];
 /** Some WebViews never settle a promise for what they do not allow. */
 export function within<T>(timeoutMs: number, reason: Reason, work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    setTimeout(() => reject(new Obstacle(reason)), timeoutMs);
-    work.then(resolve, reject);
+    const timer = setTimeout(() => reject(new Obstacle(reason)), timeoutMs);
+    void work.then(resolve, reject).then(() => clearTimeout(timer));
   });
 }

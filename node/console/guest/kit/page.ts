@@ -3,6 +3,9 @@
 
 import { LANGUAGE, say, type Words } from './language';
 
+/** The token of the link that opened the page. A text message may glue punctuation to its end. */
+export const linkToken = () => /^#([\w-]*)/.exec(location.hash)?.[1] ?? '';
+
 /** Strings among the children stay text. */
 export function element<K extends keyof HTMLElementTagNameMap>(
   tag: K, attributes: Record<string, string> = {}, ...children: (Node | string)[]
@@ -11,6 +14,11 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
   made.append(...children);
   return made;
+}
+
+/** Text that has not changed is left alone, or a screen reader would say it again. */
+export function write(node: Node, text: string) {
+  if (node.textContent !== text) node.textContent = text;
 }
 
 /** Replaces the advice that the HTML holds for browsers which run no script. */

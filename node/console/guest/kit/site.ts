@@ -29,7 +29,11 @@ function onlyBy(transport: Transport, sdp: string): string {
 }
 
 /** Older browsers tell only the state of ICE, without that of DTLS. */
-const stateOf = (peer: RTCPeerConnection): string => peer.connectionState ?? peer.iceConnectionState;
+export const stateOf = (peer: RTCPeerConnection): string => (
+  peer.connectionState ?? peer.iceConnectionState
+);
+
+export const hasWebRtc = () => Boolean(window.RTCPeerConnection?.prototype.addTransceiver);
 
 export const isConnected = (peer: RTCPeerConnection) => ['connected', 'completed'].includes(stateOf(peer));
 

@@ -1,9 +1,9 @@
 // The patrol's report (巡堤查险). Only the kind of danger must be given: typing is hard with gloves.
 
 import { say, type Words } from '../../kit/language';
-import { element } from '../../kit/page';
+import { element, write } from '../../kit/page';
 import { positionNote } from '../notes';
-import { button, write, writeLines } from '../parts';
+import { button, writeLines } from '../parts';
 import type { Unit } from '../unit';
 import { Draft } from './draft';
 import { Photos } from './photos';

@@ -1,7 +1,7 @@
 // Delivers reports. Words and files go separately, so that no photograph holds up an alarm.
 
-import { repeat } from '../repeat';
-import { type Access, asJson, request } from '../request';
+import { repeat } from '../../kit/repeat';
+import { type Access, asJson, request } from '../../kit/request';
 import { answered, type Finding, isWaiting, type Report } from './report';
 import { type Attachment, dropFile, dropReport, keepReport, listReports, readFile } from './store';
 

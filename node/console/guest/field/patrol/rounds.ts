@@ -1,10 +1,9 @@
 // When the next report is due, and what has become of the last ones.
 
 import { say, type Words } from '../../kit/language';
-import { element } from '../../kit/page';
-import { write } from '../parts';
-import { repeat } from '../repeat';
-import { parsed, request } from '../request';
+import { element, write } from '../../kit/page';
+import { repeat } from '../../kit/repeat';
+import { parsed, request } from '../../kit/request';
 import type { Unit } from '../unit';
 import { clock } from '../words';
 import { DANGERS, isWaiting, type Report } from './report';

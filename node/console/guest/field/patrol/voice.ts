@@ -3,8 +3,8 @@
 import { capture, release } from '../../kit/devices';
 import { say } from '../../kit/language';
 import { adviceFor, Obstacle, reasonOf, within } from '../../kit/obstacle';
-import { element } from '../../kit/page';
-import { button, write } from '../parts';
+import { element, write } from '../../kit/page';
+import { button } from '../parts';
 
 const LENGTH_MAX_S = 120;
 const BITS_PER_S = 32_000;
