@@ -160,7 +160,11 @@ impl EndpointState {
         let told = received(id, source, request);
         let (owner, head) = (self.owner_of(&told), DialogHead::called(told.peer, request, &tag));
         let mut invite = Box::new(ServerTransaction::new(request, origin, &tag));
-        if let Some(trying) = invite.respond(now_ms, plain(100)) {
+        // The first owner answers devices at once, so 100 may be left out (RFC 3261 17.2.1).
+        // gb28181-rs takes it for a refusal.
+        if !owner.same_channel(&self.first_owner)
+            && let Some(trying) = invite.respond(now_ms, plain(100))
+        {
             self.carry_out(trying);
         }
         self.tell(&owner, EndpointEvent::Request(told));
