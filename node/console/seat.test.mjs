@@ -139,6 +139,8 @@ test('a browser that cannot send says why, and offers the telephone once if ther
     [{}, { line: 'connecting' }, 'soundConnecting'],
     [{ isLocked: true }, {}, 'locked:unlock'],
     [{ carrier: 'telephone' }, { people: BY_TELEPHONE }, 'onTelephone:takeSound'],
+    [{ carrier: 'telephone', microphone: DENIED }, { people: BY_TELEPHONE },
+      'onTelephone:takeSound,keptOnTelephone'],
     [{ carrier: 'telephone' }, { people: [] }, 'silent:takeSound'],
     [{ carrier: 'telephone', isCalling: true }, {}, 'ringing:takeSound'],
     [{ isUnsent: true }, {}, 'unsent'],

@@ -65,6 +65,7 @@ function leave() {
 }
 
 const [title, who] = [element('h2'), element('p', { class: 'who' })];
+const speaker = element('span', { class: 'speaker' });
 const recorded = element('span', { class: 'recorded' }, say(WORDS.recorded));
 const [headline, advice] = [element('strong'), element('span')];
 const status = element(
@@ -139,6 +140,8 @@ function show() {
   write(advice, small ? say(small) : '');
   write(title, view?.state?.title ?? invitation?.title ?? '');
   write(who, invitation ? `${invitation.name} · ${invitation.site_name}` : '');
+  // The tile of somebody who speaks by telephone may be scrolled out of sight.
+  write(speaker, stay?.tiles.find((tile) => tile.isSpeaking && !tile.isLarge)?.name ?? '');
   recorded.hidden = stay?.state?.phase !== 'in';
   document.body.classList.toggle('staying', stay !== undefined);
   showNotices(view?.notices ?? noticesAtEntrance());
@@ -147,7 +150,7 @@ function show() {
   showKeys(stay, !stay && !FINAL.includes(state));
 }
 
-const header = element('header', {}, title, recorded);
+const header = element('header', {}, title, speaker, recorded);
 showPage(WORDS.title, header, who, status, notices, tiles.root, bar, joinKey);
 show();
 void findEntrance({ base: `${base}/`, ...access }, (found) => {

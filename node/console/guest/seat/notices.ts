@@ -73,7 +73,12 @@ const whyBlocked = ({ refusal }: SessionFacts): Words => (
   refusal ? [refusal, refusal] : adviceFor('blocked')
 );
 
-function aboutDevices({ hasWebRtc, microphone, camera, isAsking }: SeatFacts): Notice[] {
+function aboutDevices({ hasWebRtc, microphone, camera, isAsking, carrier }: SeatFacts): Notice[] {
+  const unseen = camera.obstacle ? [advised('noCamera', adviceFor(camera.obstacle))] : [];
+  if (carrier === 'telephone') {
+    const { obstacle } = microphone;
+    return obstacle ? [advised('keptOnTelephone', adviceFor(obstacle)), ...unseen] : unseen;
+  }
   if (!hasWebRtc) return [advised('noWebRtc', adviceFor('unsupported'), 'telephone')];
   if (microphone.obstacle && microphone.obstacle === camera.obstacle) {
     return [advised('noDevices', adviceFor(microphone.obstacle), 'telephone')];
@@ -82,8 +87,7 @@ function aboutDevices({ hasWebRtc, microphone, camera, isAsking }: SeatFacts): N
   if (microphone.obstacle) {
     notices.push(advised('noMicrophone', adviceFor(microphone.obstacle), 'telephone'));
   }
-  if (camera.obstacle) notices.push(advised('noCamera', adviceFor(camera.obstacle)));
-  return notices;
+  return [...notices, ...unseen];
 }
 
 function aboutTelephone(facts: SeatFacts, state: SeatState): Notice[] {
@@ -128,11 +132,8 @@ export function noticesOf(facts: SeatFacts): Notice[] {
   if (facts.ending || !facts.hasBegun) return facts.ending === 'denied' ? failed : [];
   if (!state) return [...failed, ...aboutDevices(facts).map(({ id, words }) => ({ id, words }))];
   if (!facts.isReached) return [...failed, ...aboutScreen(facts, state)];
-  const isByTelephone = facts.carrier === 'telephone';
-  // Who speaks by telephone is heard, whatever this browser lacks.
-  const devices = aboutDevices(facts).filter(({ action }) => !isByTelephone || !action);
   const notices: Notice[] = [
-    ...failed, ...aboutSound(facts, state), ...devices,
+    ...failed, ...aboutSound(facts, state), ...aboutDevices(facts),
     ...(state.is_muted ? [plain('muted')] : []),
     ...aboutScreen(facts, state), ...aboutPictures(facts, state),
     ...(state.cut_off.length > 0 ? [{ id: 'cutOff', words: cutOff(state.cut_off) }] : []),

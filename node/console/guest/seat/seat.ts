@@ -140,7 +140,10 @@ export class Seat {
     void this.presence.ask('/telephone', { method: 'POST' }).then((answer) => {
       call.atMs = performance.now();
       if (answer.status !== 204) call.failure = failureOf(answer);
-      else if (this.call === call) this.carrier = 'telephone';
+      else if (this.call === call) {
+        this.carrier = 'telephone';
+        this.devices.microphone.want(false);
+      }
       this.wake();
     });
   }
@@ -198,8 +201,11 @@ export class Seat {
   private followSound(state: SeatState) {
     const { microphone } = this.devices;
     const usable = hasWebRtc() ? microphone.facts.state : 'unusable';
-    this.carrier = carrierAfter(this.carrier, state, usable);
-    if (this.carrier === 'telephone') microphone.want(false);
+    const before = this.carrier;
+    this.carrier = carrierAfter(before, state, usable);
+    // Only a claim that has failed leaves the microphone's fault to be told.
+    if (before === 'browser' && this.carrier === 'telephone') microphone.want(false);
+    if (this.carrier === 'telephone') microphone.isWanted = false;
     if (microphone.track) microphone.track.enabled = this.isMicrophoneOn && !this.isHeld;
     const isWanted = hasWebRtc() && wantsLine(this.carrier, state, usable);
     this.line.follow(isWanted, microphone.track, this.isHeld);

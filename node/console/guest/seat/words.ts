@@ -68,8 +68,8 @@ export const NO_PICTURE: Record<Reduction, Words> = {
 
 /** Why a tile's picture does not move. */
 export const STILL: Partial<Record<Reduction, Words>> = {
-  satellite: ['卫星链路，定时截图', 'Satellite: stills'],
-  bandwidth: ['网络较差，定时截图', 'Weak link: stills'],
+  satellite: ['卫星：定时截图', 'Satellite: stills'],
+  bandwidth: ['网差：定时截图', 'Weak link: stills'],
   browser: ['无法播放，定时截图', 'Not playable: stills'],
 };
 
@@ -92,6 +92,10 @@ export const NOTICES = {
   noDevices: [
     '别人听不到也看不到您：麦克风和摄像头不可用。',
     'Nobody hears or sees you: no microphone, no camera. ',
+  ],
+  keptOnTelephone: [
+    '本机麦克风不可用，所以没有挂断您的电话。',
+    'No microphone here, so your telephone was not hung up. ',
   ],
   asking: ['浏览器询问时请点“允许”。', 'Press “Allow” when the browser asks.'],
   soundBlocked: ['声音接不通。', 'The sound does not connect. '],
