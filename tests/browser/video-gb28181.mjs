@@ -62,6 +62,7 @@ async function register(stage) {
     must(HIKVISION.fake.lines('registered').length === 0, 'it was let in');
   });
   keepSecret(stage, 'gb28181');
+  await stage.enter('[[escalation]]\nsite = "HQ"\nfault_after_s = 1\n');
   await stage.enter([...DEVICES.map(deviceEntry), ...DEVICES.map(channelEntry), ...UPPERS.map(upperEntry)].join(''));
   const line = [GB_PORT, 15_093, FOREIGN.device, FOREIGN.channel, KEY, `${FOREIGN.id}.h264`];
   stage.start(FOREIGN.id, process.env.FOREIGN_GB_DEVICE, line.map(String));
