@@ -14,7 +14,9 @@ use weir_model::cluster::refusal::BilingualText;
 
 use super::message::{CameraFault, CameraFaultKind};
 use super::outputs::{CameraReport, CameraSource};
-use crate::camera::{self, Camera, CameraConfig, CameraState, CameraSubscriber, Sources, Status};
+use crate::camera::{
+    self, Camera, CameraAddress, CameraConfig, CameraState, CameraSubscriber, Sources, Status,
+};
 
 /// A camera that sent nothing for so long is lost.
 const CAMERA_TIMEOUT: Duration = Duration::from_secs(5);
@@ -43,6 +45,7 @@ pub(super) enum CameraViewEvent {
 pub(super) type ViewOutput = (u64, CameraViewEvent);
 
 /// Where a view's pictures go.
+#[derive(Clone)]
 pub(super) struct ViewSink {
     pub(super) view: u64,
     pub(super) lost: Arc<AtomicU64>,
@@ -142,7 +145,7 @@ fn trouble(kind: CameraFaultKind, said: &BilingualText) -> CameraReport {
     CameraReport { trouble: Some(CameraFault::new(kind, said)), ..CameraReport::default() }
 }
 
-fn report(status: &Status) -> CameraReport {
+pub(super) fn report(status: &Status) -> CameraReport {
     let kind = match status.state {
         CameraState::Connecting | CameraState::Playing => {
             let source_bps = (status.source_bps > 0).then_some(status.source_bps);
@@ -177,29 +180,28 @@ fn report(status: &Status) -> CameraReport {
     trouble(kind, &status.message())
 }
 
-/// Real cameras. To be called within a runtime.
-pub(super) fn real(sources: Arc<Sources>) -> OpenCameraView {
-    Arc::new(move |source, rung, sink| {
-        let config =
-            CameraConfig { address: source.address, rung: turned(rung), silent: CAMERA_TIMEOUT };
-        let camera = match Camera::start(&config, &sources) {
-            Ok(camera) => camera,
-            Err(error) => {
-                let said = BilingualText::read(&error.to_string());
-                sink.report(trouble(CameraFaultKind::Unreachable, &said));
-                return Box::new(NoCameraView);
-            }
-        };
-        let requested_rung = Arc::new(WantedRung::new(rung));
-        let stop = sources.stop.child_token();
-        let pump = ViewPump {
-            sink,
-            requested_rung: requested_rung.clone(),
-            status: camera.watch_status(),
-        };
-        sources.tasks.spawn(pump.run(camera.subscribe(), stop.clone()));
-        Box::new(WorkerView { camera, requested_rung, _end: stop.drop_guard() })
-    })
+/// To be called within a runtime.
+pub(super) fn worker_view(
+    sources: &Arc<Sources>,
+    address: CameraAddress,
+    rung: Rung,
+    sink: ViewSink,
+) -> Box<dyn CameraView> {
+    let config = CameraConfig { address, rung: turned(rung), silent: CAMERA_TIMEOUT };
+    let camera = match Camera::start(&config, sources) {
+        Ok(camera) => camera,
+        Err(error) => {
+            let said = BilingualText::read(&error.to_string());
+            sink.report(trouble(CameraFaultKind::Unreachable, &said));
+            return Box::new(NoCameraView);
+        }
+    };
+    let requested_rung = Arc::new(WantedRung::new(rung));
+    let stop = sources.stop.child_token();
+    let pump =
+        ViewPump { sink, requested_rung: requested_rung.clone(), status: camera.watch_status() };
+    sources.tasks.spawn(pump.run(camera.subscribe(), stop.clone()));
+    Box::new(WorkerView { camera, requested_rung, _end: stop.drop_guard() })
 }
 
 struct ViewPump {

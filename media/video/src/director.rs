@@ -4,7 +4,8 @@
 //! it puts down as [`Output`]s. One stream of a camera crosses a satellite,
 //! whoever watches: others are told who has it already.
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use weir_media_rules::video::{VideoDatagram, VideoUnit, read};
@@ -22,10 +23,10 @@ use super::stats::VideoStats;
 
 const SURVEY_INTERVAL_MS: u64 = 100;
 const REVIEW_INTERVAL_MS: u64 = 1_000;
-/// Streams that one node sends.
-pub(super) const STREAMS_OUT_MAX: usize = 32;
+/// Streams that one node sends. A meeting takes about a dozen for each site.
+pub(super) const STREAMS_OUT_MAX: usize = 256;
 /// Pictures that it takes from others or from its own cameras.
-pub(super) const PICTURES_MAX: usize = 64;
+pub(super) const PICTURES_MAX: usize = 128;
 
 /// Cameras that were asked for while there were too many, and wait.
 const WAITING_MAX: usize = 256;
@@ -158,6 +159,12 @@ impl Director {
         self.feeds.is_empty()
     }
 
+    /// Somebody has come to watch, and is not to wait for the next survey.
+    pub(super) fn look(&mut self, now_ms: u64) {
+        self.survey_ms = now_ms;
+        self.tick(now_ms);
+    }
+
     /// Every 10 ms or so.
     pub(super) fn tick(&mut self, now_ms: u64) {
         let review = now_ms >= self.review_ms;
@@ -206,11 +213,30 @@ impl Director {
     }
 
     fn review(&mut self, now_ms: u64) {
+        self.give_turns(now_ms);
         let rates = self.rates(None);
         for feed in self.feeds.values_mut() {
             feed.align(now_ms, &self.context, &mut self.out);
             feed.review(now_ms, &rates);
         }
+    }
+
+    /// A dish carries one source in layers: the one that was asked for last, the new speaker's.
+    fn give_turns(&mut self, now_ms: u64) {
+        let layered = self.feeds.values_mut().filter(|feed| feed.has_layers());
+        let outlets = layered.flat_map(|feed| &mut feed.outlets);
+        let mut far: Vec<_> = outlets.filter(|outlet| outlet.asker.dish.is_some()).collect();
+        far.sort_by_key(|outlet| Reverse(outlet.began_ms));
+        let mut dishes = BTreeSet::new();
+        for outlet in far {
+            let has_turn = dishes.insert(outlet.asker.dish.clone());
+            outlet.set_turn(now_ms, has_turn);
+        }
+    }
+
+    /// The node of each stream that takes a part of its way.
+    fn receivers(&self) -> impl Iterator<Item = NodeId> {
+        self.outlets().filter(|outlet| !outlet.is_waiting()).map(|outlet| outlet.asker.peer)
     }
 
     fn outlets(&self) -> impl Iterator<Item = &PeerFeed> {
@@ -220,7 +246,7 @@ impl Director {
     /// What each stream to a node may take: equal parts of the way there.
     fn rates(&self, newcomer: Option<NodeId>) -> BTreeMap<NodeId, u64> {
         let mut counts = BTreeMap::new();
-        for peer in self.outlets().map(|outlet| outlet.asker.peer).chain(newcomer) {
+        for peer in self.receivers().chain(newcomer) {
             *counts.entry(peer).or_insert(0_u64) += 1;
         }
         let share = |(peer, count): (NodeId, u64)| (peer, (self.context.budget)(peer) / count);
@@ -347,7 +373,16 @@ impl Director {
         }
         let rate_bps = self.rates(Some(asker.peer)).get(&asker.peer).copied().unwrap_or(0);
         let feed = self.feeds.get_mut(camera)?;
+        let is_far = asker.dish.is_some();
         feed.add(now_ms, PeerFeed::new(now_ms, asker, rate_bps));
+        if feed.has_layers() {
+            self.survey_ms = now_ms;
+            if is_far {
+                self.review(now_ms);
+                // The budget learns only after a tick that the stream before has made way.
+                self.review_ms = now_ms + SURVEY_INTERVAL_MS;
+            }
+        }
         None
     }
 
@@ -408,7 +443,7 @@ impl Director {
 
     /// Those to whom pictures are sent now.
     pub(super) fn peers(&self) -> Vec<NodeId> {
-        let mut peers: Vec<NodeId> = self.outlets().map(|outlet| outlet.asker.peer).collect();
+        let mut peers: Vec<NodeId> = self.receivers().collect();
         peers.sort_unstable();
         peers.dedup();
         peers

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use weir_media_rules::video::{VideoUnit, encoder_kbit_s};
+use weir_media_rules::video::VideoUnit;
 use weir_model::id::NodeId;
 
 use super::context::DirectorContext;
@@ -19,6 +19,8 @@ use crate::camera::Status;
 
 /// From another node it costs the link, and is given up sooner than a camera.
 const REMOTE_IDLE_TIMEOUT_MS: u64 = 2_000;
+/// A dish carries one picture of a meeting, and the next speaker's waits for its room.
+const FAR_LAYERS_IDLE_TIMEOUT_MS: u64 = 50;
 
 #[derive(Debug)]
 pub(super) enum FeedSource {
@@ -36,8 +38,8 @@ enum CameraPlace {
     Away(NodeId),
 }
 
-fn camera_place(context: &DirectorContext, camera: &FeedId) -> CameraPlace {
-    match (context.cameras)(camera) {
+fn camera_place(context: &DirectorContext, source: Option<CameraSource>) -> CameraPlace {
+    match source {
         None => CameraPlace::NoCamera,
         Some(CameraSource { receiver: Some(node), .. }) => CameraPlace::Away(node),
         Some(source) if source.site == context.site => CameraPlace::Local(source),
@@ -69,7 +71,9 @@ impl CameraFeed {
         context: &DirectorContext,
         out: &mut DirectorOutputs,
     ) {
-        let next = match (camera_place(context, &self.camera), &self.source) {
+        let source = (context.cameras)(&self.camera);
+        let is_layered = source.as_ref().is_some_and(CameraSource::is_layered);
+        let next = match (camera_place(context, source), &self.source) {
             (CameraPlace::NoCamera, FeedSource::NoCamera)
             | (CameraPlace::NoRoute, FeedSource::NoRoute) => return,
             (CameraPlace::Local(source), FeedSource::Local(home)) if home.source == source => {
@@ -80,7 +84,7 @@ impl CameraFeed {
             (CameraPlace::NoRoute, _) => FeedSource::NoRoute,
             (CameraPlace::Local(source), _) => FeedSource::Local(LocalCamera::new(source)),
             (CameraPlace::Away(node), _) => {
-                FeedSource::Away(RemoteFeed::new(now_ms, self.camera.clone(), node))
+                FeedSource::Away(RemoteFeed::new(now_ms, self.camera.clone(), node, is_layered))
             }
         };
         self.frames.cut();
@@ -89,6 +93,11 @@ impl CameraFeed {
             FeedSource::Away(intake) => intake.close(out),
             FeedSource::NoCamera | FeedSource::NoRoute => {}
         }
+    }
+
+    /// Whether it is a source in layers that sends to this node.
+    pub(super) fn has_layers(&self) -> bool {
+        matches!(&self.source, FeedSource::Local(home) if home.source.is_layered())
     }
 
     /// What is said to who gets it from here.
@@ -138,26 +147,29 @@ impl CameraFeed {
         out: &mut DirectorOutputs,
     ) -> bool {
         self.outlets.retain(|outlet| !outlet.is_over(now_ms));
-        let idle_ms = if let FeedSource::Local(_) = self.source {
-            CAMERA_IDLE_TIMEOUT_MS
-        } else {
-            REMOTE_IDLE_TIMEOUT_MS
+        let idle_ms = match &self.source {
+            FeedSource::Local(_) => CAMERA_IDLE_TIMEOUT_MS,
+            FeedSource::Away(intake) if intake.is_layered && intake.is_far => {
+                FAR_LAYERS_IDLE_TIMEOUT_MS
+            }
+            _ => REMOTE_IDLE_TIMEOUT_MS,
         };
         let is_watched = watched || !self.outlets.is_empty();
         if is_watched {
             self.last_watched_ms = now_ms;
         }
-        let kbit_s = encoder_kbit_s(self.outlets.iter().map(PeerFeed::carries_bps));
-        self.frames.set_demand(FeedDemand { is_watched, kbit_s });
+        let ways_bps: Vec<u64> = self.outlets.iter().map(PeerFeed::carries_bps).collect();
+        self.frames.set_demand(FeedDemand::new(is_watched, &ways_bps));
         match &mut self.source {
             FeedSource::Local(home) => {
                 home.arrange(now_ms, watched, &self.outlets, &self.frames, out);
             }
             FeedSource::Away(intake) => {
                 let way = |node: NodeId| {
-                    let behind_satellite = (context.dish)(node).as_ref() == Some(&context.site);
+                    let (dish, is_upgraded) = ((context.dish)(node), (context.is_upgraded)());
+                    let behind_satellite = dish.as_ref() == Some(&context.site);
                     let spent = behind_satellite && (context.spent)();
-                    RemotePath { behind_satellite, spent, is_upgraded: (context.is_upgraded)() }
+                    RemotePath { behind_satellite, is_far: dish.is_some(), spent, is_upgraded }
                 };
                 intake.survey(now_ms, way, out);
             }

@@ -10,6 +10,7 @@ mod camera_view;
 mod context;
 mod director;
 mod feed;
+mod layer_view;
 mod local_camera;
 mod message;
 mod outputs;
@@ -55,10 +56,11 @@ pub use stage::{FeedDemand, FeedId, PictureUnits, Watch};
 pub use state::{FailedStep, WatchState};
 pub use stats::VideoStats;
 
-use crate::camera::{CameraWorkers, PushKeyOf, Sources};
-use camera_view::OpenCameraView;
+use crate::camera::{CameraAddress, CameraWorkers, PushKeyOf, Sources};
+use camera_view::{OpenCameraView, worker_view};
 use context::DirectorContext;
 use director::{Director, WatchRegistry};
+use layer_view::layer_view;
 use message::refused;
 use transcode::Transcodes;
 use worker::{DirectorMessage, DirectorQueue, DirectorWorker};
@@ -137,6 +139,15 @@ fn random_u16() -> std::io::Result<u16> {
     Ok(u16::from_be_bytes(random))
 }
 
+fn real_views(sources: Arc<Sources>) -> OpenCameraView {
+    Arc::new(move |source, rung, sink| match source.address {
+        CameraAddress::Layer { camera, is_small } => {
+            layer_view(&sources, camera, is_small, rung, sink)
+        }
+        address => worker_view(&sources, address, rung, sink),
+    })
+}
+
 impl Videos {
     /// To be called within a runtime. It ends with `stop`, and `tasks` waits for
     /// it.
@@ -148,7 +159,7 @@ impl Videos {
         tasks: &TaskTracker,
         stop: CancellationToken,
     ) -> Result<Self, VideoError> {
-        Self::start_with(parts, camera_view::real, tasks, stop)
+        Self::start_with(parts, real_views, tasks, stop)
     }
 
     fn start_with(

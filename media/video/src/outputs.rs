@@ -17,6 +17,12 @@ pub struct CameraSource {
     pub address: CameraAddress,
 }
 
+impl CameraSource {
+    pub(super) fn is_layered(&self) -> bool {
+        matches!(self.address, CameraAddress::Layer { .. })
+    }
+}
+
 /// What a camera says of itself.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct CameraReport {

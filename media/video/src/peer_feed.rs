@@ -28,6 +28,16 @@ const KEY_RETRY_DELAY_MIN_MS: u64 = 30_000;
 const KEY_RETRY_DELAY_MAX_MS: u64 = 3_600_000;
 /// When they have passed for so long, earlier tries no longer count.
 const KEY_PROVEN_DURATION_MS: u64 = 300_000;
+/// A stream whose turn has come steps up without delay for so long, while the one before leaves.
+const TURN_SETTLING_DURATION_MS: u64 = 3_000;
+
+/// Sources in layers take turns at a dish.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum DishTurn {
+    NotNeeded,
+    Waiting,
+    Since(u64),
+}
 
 /// Who asked.
 #[derive(Debug, Clone)]
@@ -46,6 +56,8 @@ pub(super) struct Asker {
 pub(super) struct PeerFeed {
     pub(super) asker: Asker,
     pub(super) rung: Rung,
+    pub(super) began_ms: u64,
+    turn: DishTurn,
     until_ms: u64,
     rate_bps: u64,
     sender: Sender,
@@ -86,6 +98,8 @@ impl PeerFeed {
             sender: Sender::new(asker.stream, config, now_ms),
             asker,
             rung: Rung::Nothing,
+            began_ms: now_ms,
+            turn: DishTurn::NotNeeded,
             until_ms: now_ms + LEASE_DURATION_MS,
             rate_bps,
             ladder: Ladder::default(),
@@ -106,9 +120,21 @@ impl PeerFeed {
         now_ms >= self.until_ms
     }
 
+    pub(super) fn set_turn(&mut self, now_ms: u64, has_turn: bool) {
+        self.turn = match self.turn {
+            _ if !has_turn => DishTurn::Waiting,
+            DishTurn::Since(since_ms) => DishTurn::Since(since_ms),
+            DishTurn::NotNeeded | DishTurn::Waiting => DishTurn::Since(now_ms),
+        };
+    }
+
+    pub(super) fn is_waiting(&self) -> bool {
+        self.turn == DishTurn::Waiting
+    }
+
     /// What is left for the picture after headers and repair.
     pub(super) fn carries_bps(&self) -> u64 {
-        self.sender.carries_bps()
+        if self.is_waiting() { 0 } else { self.sender.carries_bps() }
     }
 
     pub(super) fn set_rate(&mut self, rate_bps: u64) {
@@ -151,7 +177,11 @@ impl PeerFeed {
         let camera_bps = camera_bps.or(self.asker.dish.is_none().then_some(0));
         let camera_bps =
             if self.is_vast() || self.is_unreadable { Some(u64::MAX) } else { camera_bps };
-        let rung = self.ladder.choose(now_ms, self.sender.carries_bps(), camera_bps);
+        if matches!(self.turn, DishTurn::Since(ms) if now_ms < ms + TURN_SETTLING_DURATION_MS) {
+            self.ladder = Ladder::default();
+        }
+        let carries_bps = self.carries_bps();
+        let rung = self.ladder.choose(now_ms, carries_bps, camera_bps);
         if is_close(self.rung, rung) {
             return false;
         }

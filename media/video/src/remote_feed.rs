@@ -23,6 +23,12 @@ const HOPS_MAX: u8 = 3;
 /// grows while key frames do not help, since each costs all viewers bandwidth.
 const KEY_FRAME_INTERVAL_MS: (u64, u64) = (2_000, 60_000);
 const KEY_FRAME_HELP_WINDOW_MS: u64 = 20_000;
+/// The same for a source in layers, on the ground and over a dish. Its viewers come and go with
+/// each speaker, and it makes key frames only when it is asked.
+const LAYER_KEY_FRAME_INTERVAL_MS: (u64, u64) = (1_000, 1_000);
+const FAR_LAYER_KEY_FRAME_INTERVAL_MS: (u64, u64) = (2_000, 4_000);
+/// Requests for key frames travel in reports, so on the ground such a source gets more of these.
+const LAYER_REPORT_INTERVAL_MS: u64 = 100;
 
 /// A stream that was asked for.
 #[derive(Debug)]
@@ -46,6 +52,8 @@ struct FeedRequest {
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct RemotePath {
     pub(super) behind_satellite: bool,
+    /// It crosses a dish at either end.
+    pub(super) is_far: bool,
     pub(super) spent: bool,
     /// The cluster has format level 3.
     pub(super) is_upgraded: bool,
@@ -55,6 +63,9 @@ pub(super) struct RemotePath {
 pub(super) struct RemoteFeed {
     feed: FeedId,
     pub(super) node: NodeId,
+    pub(super) is_layered: bool,
+    /// The way from that node crosses a dish.
+    pub(super) is_far: bool,
     intake: Option<IntakeStream>,
     asking: Option<FeedRequest>,
     follow: Option<NodeId>,
@@ -81,10 +92,12 @@ fn spent() -> BilingualText {
 }
 
 impl RemoteFeed {
-    pub(super) fn new(now_ms: u64, feed: FeedId, node: NodeId) -> Self {
+    pub(super) fn new(now_ms: u64, feed: FeedId, node: NodeId, is_layered: bool) -> Self {
         Self {
             feed,
             node,
+            is_layered,
+            is_far: false,
             intake: None,
             asking: None,
             follow: None,
@@ -131,7 +144,8 @@ impl RemoteFeed {
         way: impl Fn(NodeId) -> RemotePath,
         out: &mut DirectorOutputs,
     ) {
-        self.spent = way(self.node).spent;
+        let path = way(self.node);
+        (self.spent, self.is_far) = (path.spent, path.is_far);
         if self.spent {
             self.leave(out);
             self.drop_held(out);
@@ -173,7 +187,11 @@ impl RemoteFeed {
                 let (node, stream) = (self.follow.unwrap_or(self.node), out.stream());
                 self.drop_held(out);
                 let RemotePath { behind_satellite, is_upgraded, .. } = way(node);
-                let receiver = Receiver::new(stream, ReceiverConfig::default());
+                let mut config = ReceiverConfig::default();
+                if self.is_layered && !self.is_far {
+                    config.report_ms = LAYER_REPORT_INTERVAL_MS;
+                }
+                let receiver = Receiver::new(stream, config);
                 // What is sent may be here before the answer is.
                 let held =
                     IntakeStream { node, stream, receiver, granted: false, last_packet_ms: now_ms };
@@ -282,7 +300,11 @@ impl RemoteFeed {
     /// Somebody who takes it from here needs a key frame.
     pub(super) fn ask_for_key(&mut self, now_ms: u64) {
         let Some(held) = self.intake.as_mut().filter(|_| now_ms >= self.key_due_ms) else { return };
-        let (least, most) = KEY_FRAME_INTERVAL_MS;
+        let (least, most) = match (self.is_layered, self.is_far) {
+            (true, false) => LAYER_KEY_FRAME_INTERVAL_MS,
+            (true, true) => FAR_LAYER_KEY_FRAME_INTERVAL_MS,
+            (false, _) => KEY_FRAME_INTERVAL_MS,
+        };
         let again = self.key_due_ms > 0 && now_ms < self.key_due_ms + KEY_FRAME_HELP_WINDOW_MS;
         self.key_every_ms = if again { (self.key_every_ms * 2).min(most) } else { least };
         self.key_due_ms = now_ms + self.key_every_ms;

@@ -36,6 +36,7 @@ pub struct ViewerAbilities {
     /// It is one picture among many, for which the second stream is enough.
     pub is_small: bool,
     pub plays_h265: bool,
+    pub plays_vp8: bool,
     pub sound: SoundAbility,
 }
 
@@ -177,7 +178,7 @@ impl RenditionTask {
 
     fn plays(&self, codec: Option<UnitCodec>, is_reordered: bool) -> bool {
         (self.abilities.plays_h265 || codec != Some(UnitCodec::H265))
-            && codec != Some(UnitCodec::Vp8)
+            && (self.abilities.plays_vp8 || codec != Some(UnitCodec::Vp8))
             && (self.carrier == ViewerCarrier::Mp4 || !is_reordered)
     }
 

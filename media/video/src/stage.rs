@@ -10,7 +10,7 @@ use std::time::Instant;
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
 use weir_media_rules::camera::nal::KeyStart;
-use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit, encoder_kbit_s};
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit, encoder_kbit_s, fitting_kbit_s};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::CameraId;
 
@@ -23,6 +23,10 @@ const PAST_BYTES: usize = 8 << 20;
 const PAST_UNITS_MAX: usize = 300;
 /// A stream without sound for so long has none.
 const SOUND_TIMEOUT_MS: u64 = 2_000;
+/// A way that carries less gets the small layer, and does not spoil the large one for the others.
+const LARGE_LAYER_MIN_KBPS: u64 = 200;
+/// A way that carries less gets stills.
+const SMALL_LAYER_MIN_KBPS: u64 = 42;
 
 /// One stream of a camera.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,11 +47,27 @@ pub struct FeedDemand {
     pub is_watched: bool,
     /// What a source whose encoder can be steered should send at most.
     pub kbit_s: u32,
+    /// The same for each layer of a source that has two. `None`: no link limits it.
+    pub large_kbit_s: Option<u32>,
+    pub small_kbit_s: Option<u32>,
+}
+
+impl FeedDemand {
+    /// `ways_bps`: what each way to another node carries.
+    pub(super) fn new(is_watched: bool, ways_bps: &[u64]) -> Self {
+        let ways = || ways_bps.iter().copied();
+        Self {
+            is_watched,
+            kbit_s: encoder_kbit_s(ways()),
+            large_kbit_s: fitting_kbit_s(ways(), LARGE_LAYER_MIN_KBPS),
+            small_kbit_s: fitting_kbit_s(ways(), SMALL_LAYER_MIN_KBPS),
+        }
+    }
 }
 
 impl Default for FeedDemand {
     fn default() -> Self {
-        Self { is_watched: false, kbit_s: encoder_kbit_s([]) }
+        Self::new(false, &[])
     }
 }
 

@@ -121,6 +121,9 @@ impl DirectorWorker {
                 self.handle_command(message);
             }
             let now = Instant::now();
+            if !self.director.is_idle() {
+                due = due.min(now + TICK_INTERVAL);
+            }
             if now >= due {
                 self.tick();
                 due =
@@ -142,7 +145,7 @@ impl DirectorWorker {
                 let _ = reply.send(answer);
             }
             DirectorMessage::Answered { id, answer } => self.director.answered(now_ms, id, answer),
-            DirectorMessage::Look => self.director.tick(now_ms),
+            DirectorMessage::Look => self.director.look(now_ms),
         }
     }
 

@@ -45,7 +45,7 @@ const STILL_INTERVAL_MIN_MS: u64 = 2_000;
 const STEP_UP_DELAY_MS: u64 = 10_000;
 
 /// What a mobile sends while nothing holds it back, and the least that is worth recording.
-const ENCODER_MAX_KBPS: u64 = 1_500;
+const ENCODER_MAX_KBPS: u32 = 1_500;
 const ENCODER_MIN_KBPS: u64 = 100;
 /// The rest of a way absorbs key frames, and the seconds in which an encoder overshoots.
 const ENCODER_PERCENT: u64 = 70;
@@ -54,9 +54,15 @@ const ENCODER_PERCENT: u64 = 70;
 /// unchanged over ways that carry so many bits a second. A way that is too thin for that gets a
 /// converted picture, and does not spoil the recording.
 pub fn encoder_kbit_s(ways_bps: impl IntoIterator<Item = u64>) -> u32 {
+    let fitting = fitting_kbit_s(ways_bps, ENCODER_MIN_KBPS);
+    fitting.map_or(ENCODER_MAX_KBPS, |kbit_s| kbit_s.min(ENCODER_MAX_KBPS))
+}
+
+/// The rate of an encoder that passes all of those ways that allow it at least `least_kbit_s`.
+pub fn fitting_kbit_s(ways_bps: impl IntoIterator<Item = u64>, least_kbit_s: u64) -> Option<u32> {
     let fitting = ways_bps.into_iter().map(|bps| bps / 1_000 * ENCODER_PERCENT / 100);
-    let fitting = fitting.filter(|kbit_s| *kbit_s >= ENCODER_MIN_KBPS);
-    u32::try_from(fitting.fold(ENCODER_MAX_KBPS, u64::min)).unwrap_or(u32::MAX)
+    let thinnest = fitting.filter(|kbit_s| *kbit_s >= least_kbit_s).min()?;
+    Some(u32::try_from(thinnest).unwrap_or(u32::MAX))
 }
 
 /// Chooses the video quality that fits the available bit rate.

@@ -16,7 +16,7 @@ pub use format::{
     DATAGRAM_MAX, HEAD_BYTES, KIND, SYMBOL_BYTES_MAX, Symbol, VERSION, VideoDatagram,
     VideoDatagramError, VideoReport, read,
 };
-pub use ladder::{Ladder, Rung, encoder_kbit_s};
+pub use ladder::{Ladder, Rung, encoder_kbit_s, fitting_kbit_s};
 pub use receiver::{Receiver, ReceiverConfig, ReceiverCounters};
 pub use sender::{Sender, SenderConfig, SenderCounters};
 pub use unit::{UNIT_MAX, UnitCodec, UnitKind, VideoUnit, unit_code, unit_of_code};

@@ -35,7 +35,7 @@ pub enum UnitCodec {
     Mulaw,
     /// One ADTS frame.
     Aac,
-    /// One frame (RFC 6386). Only mobiles without H.264 send it, and viewers get it converted.
+    /// One frame (RFC 6386). Browsers in meetings send it, and mobiles without H.264.
     Vp8,
 }
 

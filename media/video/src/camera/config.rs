@@ -40,6 +40,11 @@ pub enum CameraAddress {
     Push(CameraId),
     /// Its device has registered at the node, and sends when it is invited.
     Invited(InvitedAddress),
+    /// One of the two layers that a browser in a meeting sends.
+    Layer {
+        camera: CameraId,
+        is_small: bool,
+    },
 }
 
 /// One view of a camera.

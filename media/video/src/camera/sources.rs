@@ -18,7 +18,7 @@ use super::invited::{Invitation, InvitedSource};
 use super::login_attempts::LoginAttempts;
 use super::process::WorkerProgram;
 use super::source::Source;
-use super::state::CameraState;
+use super::state::{CameraState, Status};
 use super::unpack::{SourceFault, UnpackSession, Unpacking};
 
 /// The key of a camera of this site that pushes; `None` for any other.
@@ -100,7 +100,9 @@ impl Sources {
         }
         let stop = self.stop.child_token();
         let source = match address {
-            CameraAddress::Push(_) => Arc::new(Source::new(CameraState::NotPushed)),
+            CameraAddress::Push(_) | CameraAddress::Layer { .. } => {
+                Arc::new(Source::new(CameraState::NotPushed))
+            }
             CameraAddress::Invited(address) => {
                 let source = Arc::new(Source::new(CameraState::Connecting));
                 let (sources, address) = (self.clone(), address.clone());
@@ -131,10 +133,17 @@ impl Sources {
         self.unpacking.open(format, source, &self.tasks, &self.stop)
     }
 
-    /// Whether the picture of a device that pushes comes in now.
+    /// Asking does not open the source.
+    pub(crate) fn status(&self, address: &CameraAddress) -> Status {
+        let open = self.all().get(address).and_then(Weak::upgrade);
+        open.map(|open| open.source.status.borrow().clone()).unwrap_or_default()
+    }
+
+    /// Whether the picture of a device or a browser that pushes comes in now.
     pub fn is_pushing(&self, camera: &CameraId) -> bool {
-        let open = self.all().get(&CameraAddress::Push(camera.clone())).and_then(Weak::upgrade);
-        open.is_some_and(|open| open.source.state() == CameraState::Playing)
+        let large = CameraAddress::Layer { camera: camera.clone(), is_small: false };
+        let addresses = [CameraAddress::Push(camera.clone()), large];
+        addresses.iter().any(|address| self.status(address).state == CameraState::Playing)
     }
 
     pub fn stats(&self) -> SourceStats {

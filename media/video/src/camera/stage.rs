@@ -156,6 +156,14 @@ impl CameraSubscriber {
         self.past.drain(..).rev().collect()
     }
 
+    /// Forgets what came before it did, if that is more. Returns whether it begins with any.
+    pub(super) fn limit_past(&mut self, units_max: usize) -> bool {
+        if self.past.len() > units_max {
+            self.past.clear();
+        }
+        !self.past.is_empty()
+    }
+
     /// The next picture that can be understood; `None` when there will be none.
     pub async fn next(&mut self) -> Option<Arc<Unit>> {
         loop {

@@ -26,6 +26,19 @@ impl Sources {
 }
 
 impl SourceTap {
+    /// Asks for a key frame to begin with, unless the last one is among so many past units.
+    pub(crate) fn with_backlog_max(mut self, units_max: usize) -> Self {
+        if !self.units.limit_past(units_max) {
+            self.ask_for_key();
+        }
+        self
+    }
+
+    /// Waits for the next unit. It may be cancelled and called again.
+    pub(crate) async fn next(&mut self) -> Option<Arc<Unit>> {
+        self.units.next().await
+    }
+
     /// The next unit that has come. Some seconds of them wait; beyond that they are lost.
     pub fn try_next(&mut self) -> Option<Arc<Unit>> {
         self.units.try_next()

@@ -114,7 +114,7 @@ fn one_node_sends_so_many_streams_and_no_more() {
     // The dam's own dish lies on every way out of it.
     assert_eq!(follow.count(), 39);
     let centre = &mut world.machines.get_mut(&CENTRE).unwrap().director;
-    let sent = (100..140).filter(|peer| {
+    let sent = (100..400).filter(|peer| {
         let request = super::super::VideoRequest::Watch {
             camera: gates(),
             stream: 1,

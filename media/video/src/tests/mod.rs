@@ -4,10 +4,12 @@
 
 mod dishes;
 mod hostile;
+mod layers;
 mod links;
 mod renditions;
 mod running;
 mod samples;
+mod simulcast;
 mod watching;
 mod world;
 

@@ -134,7 +134,7 @@ fn a_late_viewer_at_the_same_node_begins_with_the_last_key_frame() {
     assert_eq!(world.eyes[late].frames[0].1, UnitKind::Key);
 }
 
-/// The 65th camera of a wall of pictures; somebody closes one of the 64.
+/// One camera more than a node shows; somebody closes one of the others.
 #[test]
 fn a_camera_that_found_no_room_opens_by_itself_once_there_is() {
     let mut world = World::new(7);
@@ -156,7 +156,7 @@ fn a_camera_that_found_no_room_opens_by_itself_once_there_is() {
     assert!(refused(again.state(world.now_ms)));
     drop((again, wall.pop()));
     world.run(30_000);
-    assert_eq!(world.machines[&CENTRE].director.stats().feeds, 63);
+    assert_eq!(world.machines[&CENTRE].director.stats().feeds, PICTURES_MAX as u64 - 1);
 }
 
 #[test]

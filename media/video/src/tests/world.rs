@@ -174,7 +174,11 @@ impl World {
 
     /// The index of the eyes.
     pub(super) fn watch(&mut self, node: NodeId) -> usize {
-        let stage = self.machines[&node].roster.stage(&gates()).unwrap();
+        self.watch_camera(node, &gates())
+    }
+
+    pub(super) fn watch_camera(&mut self, node: NodeId, camera: &CameraId) -> usize {
+        let stage = self.machines[&node].roster.stage(camera).unwrap();
         let units = stage.units();
         self.eyes.push(Eyes { stage, units, frames: Vec::new() });
         self.eyes.len() - 1

@@ -12,9 +12,10 @@ use crate::service::{FieldSource, NodeVideo};
 use crate::state::VideoApi;
 
 const DRONE: &str = "[[camera]]\nid = 'drone'\nsite = 'HQ'\nname = '无人机'\nurl = 'push'";
-const VIEWER_OFFER: &str = include_str!("../../../../media/video/src/webrtc/tests/chromium.sdp");
+pub(crate) const VIEWER_OFFER: &str =
+    include_str!("../../../../media/video/src/webrtc/tests/chromium.sdp");
 
-fn start() -> (Rig, NodeVideo) {
+pub(crate) fn start() -> (Rig, NodeVideo) {
     let mut rig = Rig::start_with("[webrtc]\nlisten = '127.0.0.1:0'", &[], DRONE);
     let core = rig.core.clone();
     let video = NodeVideo::start(&core.config, &core.sites, &rig.tasks.tracker, &rig.tasks.stop);

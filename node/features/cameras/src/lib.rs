@@ -10,10 +10,12 @@ mod field_tests;
 mod guest_tests;
 mod metrics;
 pub mod passwords;
-mod problems;
 pub mod planned_turn;
+mod problems;
 pub mod pulls;
 pub mod routes;
+#[cfg(test)]
+mod seat_tests;
 pub mod service;
 pub mod state;
 #[cfg(test)]

@@ -1,5 +1,5 @@
 //! The paths of this feature in the API, and to whom each is open. Whoever may watch a camera may
-//! see its footage.
+//! see its footage; the handlers show a meeting's only to those who may hear recordings.
 
 use weir_http::rights::{Access, needs};
 use weir_http::route::signature::Header;

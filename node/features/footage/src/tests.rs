@@ -273,6 +273,24 @@ fn the_footage_of_a_field_unit_is_found_by_its_name_after_its_link_has_ended() {
 }
 
 #[test]
+fn the_pictures_of_a_meeting_are_shown_only_to_those_who_may_hear_recordings() {
+    let (rig, footage) = start();
+    let from_ms = (wall().0 - HOUR_DURATION_MS) / 60_000 * 60_000;
+    let frames = film(from_ms as i64..from_ms as i64 + 10_000);
+    rig.block_on(footage.deliver("seat-a".parse().unwrap(), frames)).unwrap();
+    let get = |who, rest| {
+        let asked = path(rest, from_ms).replace("phone", "seat-a");
+        rig.person(who).get(&format!("{asked}&at_ms={from_ms}")).map_err(|refused| refused.status)
+    };
+    for rest in ["", "/verify", "/piece", "/still", "/export", "/clip"] {
+        assert_eq!(get("hq.officer", rest), Err(403), "{rest}");
+    }
+    let times = get("commander", "").unwrap();
+    assert_eq!(json!([times["when"], times["stretches"][0]["gap"]]), json!(["sending", null]));
+    assert!(get("commander", "/export").is_ok());
+}
+
+#[test]
 fn a_crash_is_stated_for_a_source_that_had_no_open_part() {
     let at = WallMs(wall().0 - 600_000);
     let (rig, _footage) = start_after(|folder| {

@@ -7,7 +7,7 @@ mod invited;
 mod picture;
 mod rungs;
 mod sources;
-mod vp8;
+pub(crate) mod vp8;
 mod watching;
 
 use std::io::{BufRead as _, BufReader};

@@ -8,11 +8,18 @@ use weir_media_rules::camera::{RtpCodec, RtpTrack, SourceFormat};
 use super::*;
 
 /// One second of a picture of one colour, in packets of RTP.
-fn packets(pattern: &str, first_number: usize, first_ticks: u32) -> Vec<Vec<u8>> {
+pub(crate) fn coded(
+    pattern: &str,
+    width: u16,
+    mtu: u16,
+    first_number: usize,
+    first_ticks: u32,
+) -> Vec<Vec<u8>> {
+    let height = width / 16 * 9;
     let line = format!(
         "videotestsrc num-buffers=10 pattern={pattern} ! \
-         video/x-raw,width=320,height=180,framerate=10/1 ! vp8enc deadline=1 ! \
-         rtpvp8pay mtu=60 picture-id-mode=15-bit seqnum-offset={first_number} \
+         video/x-raw,width={width},height={height},framerate=10/1 ! vp8enc deadline=1 ! \
+         rtpvp8pay mtu={mtu} picture-id-mode=15-bit seqnum-offset={first_number} \
          timestamp-offset={first_ticks} ! rtpstreampay ! fdsink"
     );
     let made = Command::new("gst-launch-1.0").arg("-q").args(line.split_whitespace()).output();
@@ -39,8 +46,8 @@ async fn pushed_vp8_is_kept_as_it_is_and_converted_to_the_same_picture() {
     let tracks = vec![RtpTrack { codec: RtpCodec::Vp8, clock: 90_000, config: None }];
     let format = SourceFormat::Rtp { tracks, is_ordered: false };
     node.tasks.spawn(async move { pusher.run(format, pushed, &AtomicBool::new(false)).await });
-    let mut all = packets("white", 0, 0);
-    all.extend(packets("black", all.len(), 90_000));
+    let mut all = coded("white", 320, 60, 0, 0);
+    all.extend(coded("black", 320, 60, all.len(), 90_000));
     let mut frames = tokio::time::interval(Duration::from_millis(100));
     for packet in all {
         let ends_frame = packet[1] & 0x80 != 0;

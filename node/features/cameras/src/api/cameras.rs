@@ -213,6 +213,7 @@ pub fn unseen(camera: &str, why: CameraUnavailable) -> Problem {
             | OfferError::NoAudio
             | OfferError::NoOpus
             | OfferError::NothingPushed
+            | OfferError::NoSlotCodec
             | OfferError::NoH264 => Problem::bad_request(error),
         },
     }

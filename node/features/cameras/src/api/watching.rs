@@ -143,8 +143,12 @@ pub fn live(api: &VideoApi, query: &LiveQuery) -> Result<Response, Problem> {
     let wanted = ids.iter().map(|id| {
         let is_in = |list: &str| list.split(',').any(|one| one == *id);
         let sound = if is_in(&query.sound) { SoundAbility::Opus } else { SoundAbility::Muted };
-        let abilities =
-            ViewerAbilities { is_small: is_in(&query.small), plays_h265: query.h265, sound };
+        let abilities = ViewerAbilities {
+            is_small: is_in(&query.small),
+            plays_h265: query.h265,
+            plays_vp8: false,
+            sound,
+        };
         Ok((named(id)?, abilities))
     });
     let stream = api.video.play(wanted.collect::<Result<_, Problem>>()?);
@@ -154,7 +158,7 @@ pub fn live(api: &VideoApi, query: &LiveQuery) -> Result<Response, Problem> {
     Ok((headers, Body::from_stream(stream.map(Ok::<_, Infallible>))).into_response())
 }
 
-fn jpeg(bytes: Vec<u8>, age_ms: u64) -> Response {
+pub fn jpeg(bytes: Vec<u8>, age_ms: u64) -> Response {
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("image/jpeg")),
         (header::CACHE_CONTROL, HeaderValue::from_static("no-store")),

@@ -5,6 +5,7 @@ mod field;
 mod links;
 mod mp4;
 mod pushing;
+mod seats;
 mod secrets;
 mod start;
 
@@ -22,7 +23,7 @@ use weir_media_rules::video::UnitCodec;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::Camera;
 use weir_model::format::THIRD_LEVEL;
-use weir_model::id::CameraId;
+use weir_model::id::{CameraId, SiteId};
 pub use weir_video::camera::serve_unpacking;
 use weir_video::webrtc::{
     LivePicture, OfferError, PictureError, ViewerAnswer, ViewerId, ViewerStats, Viewers,
@@ -34,6 +35,8 @@ use weir_video::{
 
 use self::field::FieldSources;
 pub use self::field::{FieldDemand, FieldSource};
+use self::seats::SeatSources;
+pub use self::seats::{SlotPicture, is_seat_source};
 use crate::passwords::CameraPasswords;
 
 /// Whoever asked for a still looks at the camera so long.
@@ -124,6 +127,7 @@ pub struct NodeVideo {
     viewers: Option<Viewers>,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,
     field: Arc<FieldSources>,
+    seats: Arc<SeatSources>,
     passwords: CameraPasswords,
     sites: Sites,
     tasks: TaskTracker,
@@ -142,11 +146,16 @@ impl NodeVideo {
         let Some(known) = state.directory.cameras.get(camera) else {
             return self.field.open_at(camera).map(|_| false).ok_or(CameraUnavailable::NoCamera);
         };
-        let is_near = |node| state.level() >= THIRD_LEVEL && self.sites.dish(node).is_none();
         Ok(!known.pushes()
             && state.directory.camera_settings(camera.as_str()).has_second_stream()
-            && (known.site == self.sites.own
-                || self.sites.peers()(&known.site).is_some_and(is_near)))
+            && self.is_near(&known.site))
+    }
+
+    /// Whether a site is this one, or one on the ground that sends second streams.
+    fn is_near(&self, site: &SiteId) -> bool {
+        let is_upgraded = self.sites.agreed.borrow().state.level() >= THIRD_LEVEL;
+        let is_on_ground = |node| is_upgraded && self.sites.dish(node).is_none();
+        *site == self.sites.own || self.sites.peer_of(site).is_some_and(is_on_ground)
     }
 
     /// Closes what nobody looks at any more.
@@ -232,7 +241,7 @@ impl NodeVideo {
         stop.drop_guard()
     }
 
-    fn webrtc(&self) -> Result<&Viewers, CameraUnavailable> {
+    pub fn webrtc(&self) -> Result<&Viewers, CameraUnavailable> {
         self.viewers.as_ref().ok_or(CameraUnavailable::NoBrowsers)
     }
 

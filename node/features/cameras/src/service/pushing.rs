@@ -92,7 +92,7 @@ impl NodeVideo {
 
     /// Only the node that takes the unit's stream knows it.
     pub fn field_demand(&self, id: &CameraId) -> FieldDemand {
-        let FeedDemand { is_watched, kbit_s } = self.videos.demand(id);
+        let FeedDemand { is_watched, kbit_s, .. } = self.videos.demand(id);
         FieldDemand { kbit_s, is_watched, is_sending: self.videos.sources.is_pushing(id) }
     }
 }

@@ -21,7 +21,7 @@ use weir_video::camera::{
 use weir_video::webrtc::{ViewerLimits, Viewers};
 use weir_video::{CameraOf, CameraSource, VideoParts, Videos};
 
-use super::{FieldSources, NodeVideo, links};
+use super::{FieldSources, NodeVideo, SeatSources, links};
 use crate::passwords::{CameraLogin, CameraPasswords};
 
 /// The address space of a worker.
@@ -46,9 +46,14 @@ impl NodeVideo {
         let passwords = spawn_blocking(move || CameraPasswords::open(&named)).await?;
         let started: Arc<OnceLock<Videos>> = Arc::default();
         let (agreed, field) = (sites.agreed.clone(), Arc::new(FieldSources::new()?));
+        let seats = Arc::<SeatSources>::default();
         let parts = VideoParts {
             site: sites.own.clone(),
-            cameras: sources(sites, passwords.clone(), field.clone()),
+            cameras: with_seats(
+                sites,
+                seats.clone(),
+                sources(sites, passwords.clone(), field.clone()),
+            ),
             send: links::sender(sites),
             ask: links::asker(sites),
             peer_of: sites.peers(),
@@ -82,6 +87,7 @@ impl NodeVideo {
             viewers: viewers.transpose()?,
             open: Arc::default(),
             field,
+            seats,
             passwords: passwords.clone(),
             sites: sites.clone(),
             tasks: tasks.clone(),
@@ -149,6 +155,16 @@ fn at_serving_node(sites: &Sites, site: SiteId, address: CameraAddress) -> Camer
 
 fn field_source(sites: &Sites, field: &FieldSources, camera: &CameraId) -> Option<CameraSource> {
     Some(at_serving_node(sites, field.open_at(camera)?, CameraAddress::Push(camera.clone())))
+}
+
+fn with_seats(sites: &Sites, seats: Arc<SeatSources>, cameras: CameraOf) -> CameraOf {
+    let sites = sites.clone();
+    Arc::new(move |feed| {
+        let Some(site) = seats.site_of(&feed.camera) else { return cameras(feed) };
+        let address =
+            CameraAddress::Layer { camera: feed.camera.clone(), is_small: feed.is_second };
+        Some(at_serving_node(&sites, site, address))
+    })
 }
 
 /// What the directory and the node's own file say of a camera's stream.

@@ -2,6 +2,7 @@
 
 use axum::Json;
 use axum::extract::{Path, Query, State};
+use axum::http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
@@ -132,8 +133,9 @@ pub(crate) async fn show(
     State(footage): Shared,
     Path(camera): Path<String>,
     Query(query): Query<WindowQuery>,
+    headers: HeaderMap,
 ) -> Result<Json<FootageTimes>, Problem> {
-    let window = query.window(&footage, &camera, WINDOW_DURATION_MAX_MS)?;
+    let window = query.window(&footage, &headers, &camera, WINDOW_DURATION_MAX_MS)?;
     let (index, is_current) = footage.index(&window, true).await?;
     let (clips, mut stretches) = (footage.clips_of(&window).await.unwrap_or_default(), Vec::new());
     for stretch in &index.stretches {
@@ -167,8 +169,9 @@ pub(crate) async fn verify(
     State(footage): Shared,
     Path(camera): Path<String>,
     Query(query): Query<WindowQuery>,
+    headers: HeaderMap,
 ) -> Result<Json<FootageVerdict>, Problem> {
-    let window = query.window(&footage, &camera, WINDOW_DURATION_MAX_MS)?;
+    let window = query.window(&footage, &headers, &camera, WINDOW_DURATION_MAX_MS)?;
     let _turn = VERIFIERS.try_acquire().map_err(|_| FootageError::Busy)?;
     let parts = footage.verify(&window).await?.into_iter().map(|(part, fault)| VerifiedPart {
         file: part.blob.path().display().to_string(),

@@ -8,12 +8,13 @@ pub(crate) mod requests;
 use std::sync::Arc;
 
 use axum::extract::State;
-use axum::http::StatusCode;
+use axum::http::{HeaderMap, StatusCode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_cameras::api::cameras::{named, unseen};
-use weir_cameras::service::CameraUnavailable;
+use weir_cameras::service::{CameraUnavailable, is_seat_source};
 use weir_core::clock_and_random;
+use weir_http::decision::author;
 use weir_http::input::known_site;
 use weir_http::problem::Problem;
 use weir_model::directory::FootageMode;
@@ -47,6 +48,7 @@ impl FootageWhen {
             (Some(known), _) if known.pushes() => Self::Sending,
             (Some(_), Some(FootageMode::Continuous)) => Self::Continuous,
             (Some(_), Some(FootageMode::Events)) => Self::Events,
+            (None, _) if is_seat_source(camera) => Self::Sending,
             _ => Self::Never,
         }
     }
@@ -69,10 +71,12 @@ impl WindowQuery {
     fn window(
         &self,
         footage: &Footage,
+        headers: &HeaderMap,
         camera: &str,
         most_ms: u64,
     ) -> Result<FootageWindow, Problem> {
         let (site, source) = source(footage, camera, self.site.as_deref())?;
+        may_see(footage, headers, &site, &source)?;
         let until_ms = self.until_ms.unwrap_or_else(|| clock_and_random::wall().0);
         let from_ms = self.from_ms.unwrap_or(until_ms.saturating_sub(most_ms.min(DAY_MS)));
         if from_ms >= until_ms || until_ms - from_ms > most_ms || until_ms > TIME_MAX_MS {
@@ -83,6 +87,27 @@ impl WindowQuery {
             )));
         }
         Ok(FootageWindow { site, source, from_ms, until_ms, shows_other: self.other })
+    }
+}
+
+/// The pictures of a meeting are as private as its sound.
+fn may_see(
+    footage: &Footage,
+    headers: &HeaderMap,
+    site: &SiteId,
+    source: &CameraId,
+) -> Result<(), Problem> {
+    let directory = footage.directory();
+    let is_private = is_seat_source(source) && !directory.cameras.contains_key(source);
+    match author(footage, headers)?.person {
+        Some(who) if is_private && !directory.hears_recordings(&who, site) => {
+            Err(Problem::denied(text!(
+                "会商录像只有可收听 {site} 录音的人才能查看；请联系管理员",
+                "a meeting's pictures are shown only to those who may hear the recordings of \
+                 {site}; ask an administrator"
+            )))
+        }
+        _ => Ok(()),
     }
 }
 

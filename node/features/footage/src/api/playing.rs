@@ -36,11 +36,16 @@ pub(crate) struct MomentQuery {
 }
 
 impl MomentQuery {
-    fn window(&self, footage: &Footage, camera: &str) -> Result<FootageWindow, Problem> {
+    fn window(
+        &self,
+        footage: &Footage,
+        headers: &HeaderMap,
+        camera: &str,
+    ) -> Result<FootageWindow, Problem> {
         let (from_ms, until_ms) =
             (Some(self.at_ms), Some(self.at_ms.saturating_add(SEARCH_WINDOW_MS)));
         let query = WindowQuery { from_ms, until_ms, other: self.other, site: self.site.clone() };
-        query.window(footage, camera, HOUR_DURATION_MS)
+        query.window(footage, headers, camera, HOUR_DURATION_MS)
     }
 }
 
@@ -48,8 +53,9 @@ pub(crate) async fn piece(
     State(footage): Shared,
     Path(camera): Path<String>,
     Query(query): Query<MomentQuery>,
+    headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let window = query.window(&footage, &camera)?;
+    let window = query.window(&footage, &headers, &camera)?;
     let FootagePiece { times, is_converted, mp4 } =
         footage.piece(&window, query.h265, query.sound).await?;
     let about = [
@@ -65,8 +71,9 @@ pub(crate) async fn still(
     State(footage): Shared,
     Path(camera): Path<String>,
     Query(query): Query<MomentQuery>,
+    headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (at_ms, jpeg) = footage.still(&query.window(&footage, &camera)?).await?;
+    let (at_ms, jpeg) = footage.still(&query.window(&footage, &headers, &camera)?).await?;
     let about = [("content-type", "image/jpeg".to_owned()), ("x-weir-from-ms", at_ms.to_string())];
     Ok((about, jpeg).into_response())
 }
@@ -77,7 +84,7 @@ pub(crate) async fn export(
     Query(query): Query<WindowQuery>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let window = query.window(&footage, &camera, EXPORT_DURATION_MAX_MS)?;
+    let window = query.window(&footage, &headers, &camera, EXPORT_DURATION_MAX_MS)?;
     let began =
         site_time(&footage.directory(), &window.site, WallMs(window.from_ms), "%Y%m%d-%H%M%S");
     let name = format!("attachment; filename=\"{}-{began}.mp4\"", window.source);

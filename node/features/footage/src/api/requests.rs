@@ -60,8 +60,9 @@ pub(crate) async fn estimate(
     State(footage): Shared,
     Path(camera): Path<String>,
     Query(query): Query<WindowQuery>,
+    headers: HeaderMap,
 ) -> Result<Json<FootageClip>, Problem> {
-    let window = query.window(&footage, &camera, EXPORT_DURATION_MAX_MS)?;
+    let window = query.window(&footage, &headers, &camera, EXPORT_DURATION_MAX_MS)?;
     let (index, _) = footage.index(&window, false).await?;
     Ok(Json(footage.estimate(&window, &index.stretches).await?.into()))
 }
@@ -72,7 +73,7 @@ pub(crate) async fn fetch(
     Query(query): Query<WindowQuery>,
     headers: HeaderMap,
 ) -> Result<Json<FootageClip>, Problem> {
-    let window = query.window(&footage, &camera, EXPORT_DURATION_MAX_MS)?;
+    let window = query.window(&footage, &headers, &camera, EXPORT_DURATION_MAX_MS)?;
     let (index, _) = footage.index(&window, false).await?;
     let mut estimate = footage.estimate(&window, &index.stretches).await?;
     footage.fetch_clip(&window, &mut estimate, author(&footage, &headers)?.person)?;

@@ -63,8 +63,11 @@ impl FootageEvents {
 
 impl Footage {
     pub(super) async fn follow_demand(self: Arc<Self>) {
-        let mut wakeup =
-            self.records.wakeup(&self.sites, LOOK_INTERVAL).on(self.video.field_changes());
+        let mut wakeup = self
+            .records
+            .wakeup(&self.sites, LOOK_INTERVAL)
+            .on(self.video.field_changes())
+            .on(self.video.seat_changes());
         let (mut events, mut alarm, mut has_cameras) = (FootageEvents::default(), [None; 2], false);
         loop {
             let cameras = self.wanted(&mut events).await;
@@ -95,7 +98,10 @@ impl Footage {
         });
         let units = self.video.field_sources();
         let units = units.iter().filter(|one| one.is_open && one.site == self.sites.own);
-        let modes = modes.chain(units.map(|one| (&one.id, FootageMode::Continuous)));
+        let seats = self.video.seat_changes().borrow().clone();
+        let seats = seats.iter().filter(|(_, site)| **site == self.sites.own);
+        let senders = units.map(|one| &one.id).chain(seats.map(|(id, _)| id));
+        let modes = modes.chain(senders.map(|id| (id, FootageMode::Continuous)));
         let (modes, now): (Vec<_>, _) = (modes.collect(), clock_and_random::wall());
         if modes.iter().any(|(_, mode)| *mode == FootageMode::Events) {
             self.read_events(events, now).await;

@@ -1,0 +1,73 @@
+//! Sources in layers over a dish: one at a time, and with rates that fit.
+
+use weir_media_rules::video::Rung;
+
+use super::world::World;
+use super::*;
+use crate::camera::CameraAddress;
+use crate::{CameraSource, WatchState};
+
+fn seat(name: &str) -> CameraId {
+    CameraId::new(format!("seat-{name}")).unwrap()
+}
+
+/// Two people at the dam, whose dish leaves pictures 170 kbit/s.
+fn meeting(seed: u64) -> World {
+    let mut world = World::new(seed);
+    for camera in [seat("a"), seat("b")] {
+        let address = CameraAddress::Layer { camera: camera.clone(), is_small: false };
+        let source = CameraSource { site: site("dam"), receiver: None, address };
+        world.facts.lock().unwrap().cameras.insert(camera, source);
+    }
+    world.budget(DAM, CENTRE, 170_000);
+    world
+}
+
+#[test]
+fn the_new_speaker_has_the_whole_dish_at_once_and_gives_it_back_when_nobody_watches() {
+    for seed in 1..=3 {
+        let mut world = meeting(seed);
+        world.loss_ppm = 0;
+        let first = world.watch_camera(CENTRE, &seat("a"));
+        world.run(8_000);
+        assert_eq!(world.state(first), WatchState::Moving);
+        let second = world.watch_camera(CENTRE, &seat("b"));
+        world.until(2_000, |world| !world.eyes[second].frames.is_empty());
+        let (seen, carried) = (world.eyes[first].frames.len(), world.carried(DAM, CENTRE));
+        world.run(8_000);
+        let states = [first, second].map(|eyes| world.state(eyes));
+        assert_eq!(states, [WatchState::NoRoom, WatchState::Moving]);
+        assert_eq!(world.eyes[first].frames.len(), seen);
+        assert!(world.carried(DAM, CENTRE) - carried <= 170_000);
+        assert!(!world.rung(DAM).iter().any(|rung| matches!(rung, Rung::Still { .. })));
+
+        world.eyes.pop();
+        world.until(4_000, |world| world.eyes[first].frames.len() > seen);
+    }
+}
+
+#[test]
+fn a_seat_that_nobody_watches_leaves_the_dish_at_once() {
+    let mut world = meeting(1);
+    world.watch_camera(CENTRE, &seat("a"));
+    world.run(5_000);
+    assert_eq!(world.machines[&DAM].director.stats().streams_out, 1);
+    world.eyes.clear();
+    world.until(600, |world| world.machines[&DAM].director.stats().streams_out == 0);
+}
+
+#[test]
+fn a_thin_dish_limits_the_small_layer_and_leaves_the_large_to_the_others() {
+    let mut world = meeting(1);
+    let eyes = world.watch_camera(CENTRE, &seat("a"));
+    let mut at = |kbit_s: u64| {
+        world.budget(DAM, CENTRE, kbit_s * 1_000);
+        world.run(20_000);
+        let told = world.machines[&DAM].roster.demand(&seat("a"));
+        (told.large_kbit_s, told.small_kbit_s, world.state(eyes))
+    };
+    assert!(matches!(at(800), (Some(300..=560), _, WatchState::Moving)));
+    assert!(matches!(at(170), (None, Some(40..=100), WatchState::Moving)));
+    assert!(matches!(at(40), (None, None, WatchState::Still { .. })));
+    assert_eq!(at(2), (None, None, WatchState::NoRoom));
+}
