@@ -1,10 +1,11 @@
 //! Callers who dial into a conference: let in, or refused with the reason.
 
 use weir_media_rules::conference::{ConferenceInput, LegId, MemberState};
+use weir_media_rules::sip::reason::Reason;
 use weir_model::both;
 
 use super::calls::read_offer;
-use super::legs::ConferenceLeg;
+use super::legs::{ConferenceLeg, SeatCall, SeatEnd};
 use super::parts::Guest;
 use super::task::ConferenceTask;
 use crate::leg::RoomCall;
@@ -34,6 +35,33 @@ fn words(code: u16) -> &'static str {
 impl ConferenceTask {
     /// Somebody calls the room.
     pub(super) async fn call_in(&mut self, incoming: RoomCall) -> Option<ConferenceInput> {
+        let from = incoming.from.clone();
+        let leg = self.add_caller(incoming).await?;
+        let (number, enters) = self.known_as(from);
+        Some(ConferenceInput::CallIn { leg, number, enters })
+    }
+
+    pub(super) async fn seat(&mut self, seat: SeatCall) -> Option<ConferenceInput> {
+        let who = seat.call.from.clone();
+        let leg = self.add_caller(seat.call).await?;
+        self.legs.get_mut(leg)?.seat = Some(seat.member);
+        Some(ConferenceInput::Seat { leg, who })
+    }
+
+    /// Tells a seat why the conference ends or refuses its line.
+    pub(super) fn end_seat(&self, leg: &mut ConferenceLeg, reason: Option<Reason>) {
+        let (Some(seat), rules) = (leg.seat.take(), self.focus.rules()) else { return };
+        let end = match reason {
+            Some(Reason::CompletedElsewhere) => SeatEnd::Replaced,
+            _ if rules.ended => SeatEnd::Ended,
+            _ if rules.removed.contains(&leg.number) => SeatEnd::Removed,
+            _ => return,
+        };
+        let _gone = seat.end.send(end);
+    }
+
+    /// `None`: it was refused.
+    async fn add_caller(&mut self, incoming: RoomCall) -> Option<LegId> {
         let RoomCall { from, offer, address, leg: call, .. } = incoming;
         if self.finished {
             call.refuse(480, words(480)).await;
@@ -63,9 +91,7 @@ impl ConferenceTask {
         };
         let mut leg = ConferenceLeg::new(call, address, &from, place);
         leg.offer = offer;
-        let leg = self.legs.add(leg);
-        let (number, enters) = self.known_as(from);
-        Some(ConferenceInput::CallIn { leg, number, enters })
+        Some(self.legs.add(leg))
     }
 
     /// By what name a caller takes part, and whether it may without an invitation.
@@ -102,7 +128,8 @@ impl ConferenceTask {
             return;
         }
         self.leg_members.remove(&leg);
-        if let Some(leg) = self.legs.remove(leg) {
+        if let Some(mut leg) = self.legs.remove(leg) {
+            self.end_seat(&mut leg, None);
             let reason = self.why_not(code, &leg.number);
             self.conferences.report_refused(&leg.number, &self.about.number, code, reason);
             leg.call.refuse(code, reason).await;

@@ -159,6 +159,13 @@ impl ConferenceTask {
         }
     }
 
+    /// A radio or talk group that was invited by its own number has no mailbox, and the question
+    /// would only keep its channel busy. A person who is rung on a radio is asked.
+    pub(super) fn needs_key(&self, id: LegId) -> bool {
+        let radio = self.legs.get(id).filter(|leg| matches!(leg.call, Leg::Radio(_)));
+        radio.zip(self.leg_members.get(&id)).is_none_or(|(leg, (who, _))| leg.number != *who)
+    }
+
     pub(super) fn ask_for_key(&mut self, leg: LegId) {
         self.asked_for_key.insert(leg);
         let prompt = self.prompt.borrow().clone();
@@ -181,7 +188,8 @@ impl ConferenceTask {
     }
 
     pub(super) fn hang_up(&mut self, leg: LegId, reason: Option<Reason>) {
-        if let Some(leg) = self.take_leg(leg) {
+        if let Some(mut leg) = self.take_leg(leg) {
+            self.end_seat(&mut leg, reason);
             // It takes as long as the far side takes to agree.
             self.conferences.tasks.spawn(leg.call.release(reason));
         }

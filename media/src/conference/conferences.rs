@@ -92,6 +92,8 @@ impl SiteConferences {
             }
             ConferenceRequest::AudioLink { .. }
             | ConferenceRequest::AudioLinkClosed { .. }
+            | ConferenceRequest::Speakers { .. }
+            | ConferenceRequest::TakePart { .. }
             | ConferenceRequest::Order { .. } => None,
         };
         if site == self.site || speaker.is_some_and(|speaker| *speaker != site) {

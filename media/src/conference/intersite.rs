@@ -53,6 +53,10 @@ impl ConferenceTask {
         if self.finished {
             return now(self.late(site, &request));
         }
+        if matches!(request, ConferenceRequest::TakePart { .. }) {
+            let (inputs, answer) = self.admit_site(site);
+            return (inputs, Reply::Now(answer));
+        }
         let Some(up) = self.outboxes.get(site).map(|outbox| outbox.up) else {
             return now(ConferenceAnswer::refused("no part of this conference"));
         };
@@ -72,9 +76,14 @@ impl ConferenceTask {
                 done(ConferenceInput::Snapshot(Box::new(snapshot.picture())))
             }
             ConferenceRequest::TellRecorded(snapshot) => {
-                self.record_for_other_site();
+                self.want_recording();
                 done(ConferenceInput::Snapshot(Box::new(snapshot.picture())))
             }
+            ConferenceRequest::Speakers { speakers, .. } => {
+                self.receive_speakers(site, speakers);
+                now(ConferenceAnswer::Done)
+            }
+            ConferenceRequest::TakePart { .. } => now(ConferenceAnswer::Done),
             ConferenceRequest::Order { order, rank, .. } => {
                 let mut order = order.order();
                 if let FocusCommand::Invite(invited) = &mut order
@@ -143,11 +152,13 @@ impl ConferenceTask {
                 ConferenceAnswer::Done
             }
             _ if outbox.knows_end => ConferenceAnswer::Unknown,
+            ConferenceRequest::TakePart { .. } => ConferenceAnswer::Unknown,
             ConferenceRequest::AudioLinkClosed { .. } => ConferenceAnswer::Done,
             ConferenceRequest::Tell(_)
             | ConferenceRequest::TellRecorded(_)
             | ConferenceRequest::Open(_)
             | ConferenceRequest::AudioLink { .. }
+            | ConferenceRequest::Speakers { .. }
             | ConferenceRequest::Order { .. } => {
                 outbox.retry_now();
                 ConferenceAnswer::refused("the conference has ended here")
@@ -256,7 +267,7 @@ impl ConferenceTask {
         }
     }
 
-    fn ask_site<F, T>(&self, site: &SiteId, request: ConferenceRequest, then: F)
+    pub(super) fn ask_site<F, T>(&self, site: &SiteId, request: ConferenceRequest, then: F)
     where
         F: FnOnce(Result<ConferenceAnswer, String>) -> T + Send + 'static,
         T: Future<Output = ()> + Send,
@@ -338,17 +349,8 @@ impl ConferenceTask {
             return inputs;
         }
         for site in self.responsible_sites(&order) {
-            if !self.outboxes.contains_key(&site) && self.is_root() {
-                let full = self.outboxes.len() >= weir_media_rules::conference::SITES_MAX;
-                if full || (self.conferences.peer_of)(&site).is_none() {
-                    continue;
-                }
-                let up = self.is_linked(&site);
-                self.outboxes.insert(site.clone(), SiteOutbox::new(false, up));
-                inputs.push(ConferenceInput::Branch { site: site.clone() });
-                if up {
-                    inputs.push(ConferenceInput::Linked { site: site.clone() });
-                }
+            if self.is_root() {
+                inputs.extend(self.add_branch(&site));
             }
             let towards = if self.is_root() { &site } else { &self.about.root };
             let passed = wire::ConferenceCommand::of(&order);
@@ -358,6 +360,18 @@ impl ConferenceTask {
         }
         inputs.push(ConferenceInput::Order { order, rank });
         inputs
+    }
+
+    /// Gives a site an outbox, unless it has one, no node drives it, or there are too many.
+    pub(super) fn add_branch(&mut self, site: &SiteId) -> Vec<ConferenceInput> {
+        let full = self.outboxes.len() >= weir_media_rules::conference::SITES_MAX;
+        if self.outboxes.contains_key(site) || full || (self.conferences.peer_of)(site).is_none() {
+            return Vec::new();
+        }
+        let up = self.is_linked(site);
+        self.outboxes.insert(site.clone(), SiteOutbox::new(false, up));
+        let linked = up.then(|| ConferenceInput::Linked { site: site.clone() });
+        [ConferenceInput::Branch { site: site.clone() }].into_iter().chain(linked).collect()
     }
 
     /// Other sites that an order must be passed on to.

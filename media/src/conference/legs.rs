@@ -15,7 +15,7 @@ use weir_media_rules::dtmf::{Collector, DtmfMethod};
 use weir_media_rules::leg::LegEvent;
 use weir_media_rules::sip::sdp::{Audio, SdpWriter, Session};
 
-use crate::leg::Leg;
+use crate::leg::{Leg, RoomCall};
 use crate::rtp::is_own_address;
 use crate::rtp::mixer::{MixerInput, negotiation};
 
@@ -38,6 +38,28 @@ pub(super) struct Placing {
     pub(super) number: String,
 }
 
+/// Why a conference has ended a seat's line. For any other reason nothing is sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SeatEnd {
+    Replaced,
+    Removed,
+    Ended,
+}
+
+/// What a leg has in addition when it is a seat's line.
+#[derive(Debug)]
+pub(super) struct SeatMember {
+    pub(super) name: String,
+    pub(super) end: oneshot::Sender<SeatEnd>,
+}
+
+/// A seat's line that wants to join. The caller is the member's name.
+#[derive(Debug)]
+pub(super) struct SeatCall {
+    pub(super) call: RoomCall,
+    pub(super) member: SeatMember,
+}
+
 /// One dialog.
 #[derive(Debug)]
 pub(super) struct ConferenceLeg {
@@ -56,6 +78,7 @@ pub(super) struct ConferenceLeg {
     pub(super) is_on_hold: bool,
     /// It is being moved in from a call, to which it returns if that fails.
     pub(super) give_back: Option<oneshot::Sender<Leg>>,
+    pub(super) seat: Option<SeatMember>,
     keys: Collector,
     /// It has sent a key as an event (RFC 4733).
     has_dtmf_events: bool,
@@ -73,6 +96,7 @@ impl ConferenceLeg {
             theirs: None,
             is_on_hold: false,
             give_back: None,
+            seat: None,
             keys: Collector::default(),
             has_dtmf_events: false,
         }

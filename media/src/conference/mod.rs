@@ -9,12 +9,14 @@ mod calls;
 mod conferences;
 mod intersite;
 mod legs;
+mod meeting;
 mod moved;
 mod outbox;
 mod parts;
 mod recording;
 mod registry;
 mod saved;
+mod seat_line;
 mod site_conferences;
 pub(crate) mod sound;
 mod takeover;
@@ -41,6 +43,7 @@ use weir_model::codec::Stored;
 use weir_model::directory::Codec;
 use weir_model::id::{ConferenceId, NodeId, SiteId};
 
+pub use meeting::TakePartError;
 pub use moved::ConferenceInlet;
 pub(crate) use moved::MovedParty;
 pub use registry::{AudioLinkView, ConferenceView, MemberView};
@@ -57,6 +60,7 @@ pub use parts::{
 };
 use registry::ConferenceRegistry;
 pub use saved::{ConferenceSave, SavedConference};
+pub use seat_line::{BrowserSeat, LineState, SeatHolder};
 use site_conferences::{ConferencePlan, MixerSubscribers, Registry, SiteConferences};
 
 /// Numbers of all conferences that are being called in the same moment.

@@ -67,7 +67,7 @@ impl ConferenceTask {
         if others.len() < TOLD_SITES_MAX { others } else { vec![self.about.root.clone()] }
     }
 
-    pub(super) fn record_for_other_site(&mut self) {
+    pub(super) fn want_recording(&mut self) {
         self.recording.is_wanted = true;
     }
 
@@ -107,7 +107,10 @@ impl ConferenceTask {
                     conversation: ConferenceId(self.about.room).into(),
                     from: self.about.from.clone(),
                     dialled: self.about.number.clone(),
-                    parties: vec![PartyText { number: leg.number.clone(), name: String::new() }],
+                    parties: vec![PartyText {
+                        number: leg.number.clone(),
+                        name: leg.seat.as_ref().map(|seat| seat.name.clone()).unwrap_or_default(),
+                    }],
                     sites: self.told_sites(),
                     is_of_conference: true,
                     is_whisper: false,

@@ -34,17 +34,23 @@ pub struct ConferenceView {
     /// How many have joined and are heard here.
     pub joined: u32,
     pub members: Vec<MemberView>,
+    /// Who is kept out until he is invited again.
+    pub removed: BTreeSet<String>,
+    /// In a video meeting, who speaks now at any site, the loudest first.
+    pub speakers: Vec<String>,
     pub audio_links: Vec<AudioLinkView>,
     /// Sites whose people are not heard here now.
     pub missing: BTreeSet<SiteId>,
 }
 
-/// A member, of whatever site. Sound is known of this site's only.
+/// A member, of whatever site. Outside a video meeting, sound is known of this site's only.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MemberView {
     pub who: String,
     pub site: SiteId,
     pub state: MemberState,
+    /// It has joined by a browser's line.
+    pub is_seat: bool,
     pub muted: bool,
     /// Which telephone, when one has answered.
     pub number: Option<String>,

@@ -9,17 +9,18 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_rules::conference::{
-    ConferenceLimits, ConferenceReport, ConferenceSetup, DialId, FocusCommand, Invited,
+    ConferenceLimits, ConferenceReport, ConferenceSetup, DialId, FocusCommand, Invited, Speaker,
 };
 use weir_model::directory::Codec;
 use weir_model::id::{NodeId, SiteId};
 
+use super::legs::SeatCall;
 use super::moved::MovedParty;
 use super::parts::{
     Ask, CONFERENCES_MAX, Clips, ConferenceError, ConferenceEventRecord, GuestOf, PeerOf, Reach,
     RoomAt,
 };
-use super::registry::ConferenceRegistry;
+use super::registry::{ConferenceRegistry, ConferenceView};
 use super::saved::ConferenceSave;
 use super::wire::{ConferenceAnswer, ConferenceRequest};
 use crate::audio::Clip;
@@ -93,6 +94,14 @@ pub(super) type ConferenceLifetime = (u64, CancellationToken);
 pub(super) enum ConferenceMessage {
     Order(FocusCommand, u8),
     CallIn(Box<RoomCall>),
+    Seat(Box<SeatCall>),
+    /// It is a video meeting, whose view is wanted.
+    Follow(oneshot::Sender<watch::Receiver<ConferenceView>>),
+    /// A site has taken this list of speakers, or has not.
+    SpeakersAnswered {
+        site: SiteId,
+        known: Option<Vec<Speaker>>,
+    },
     /// With where its leg goes if it is not taken.
     MoveIn(Box<MovedParty>, oneshot::Sender<Leg>),
     /// Another node drives the site that leads it.

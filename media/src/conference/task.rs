@@ -11,12 +11,14 @@ use tokio::time::{Instant, sleep_until, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use weir_media_rules::conference::{
     ConferenceInput, ConferenceOutput, ConferenceReport, ConferenceRules, DialId, Focus, LegId,
+    MemberEvent, MemberState, RemoteMember,
 };
 use weir_model::directory::Codec;
 use weir_model::id::SiteId;
 
 use super::audio_link::IntersiteAudio;
 use super::legs::{ConferenceLeg, ConferenceLegs, Placing};
+use super::meeting::Meeting;
 use super::outbox::SiteOutbox;
 use super::parts::ConferenceEventRecord;
 use super::recording::ConferenceRecording;
@@ -79,6 +81,8 @@ pub(super) struct ConferenceTask {
     pub(super) tells_until: Instant,
     pub(super) recorder: Option<CallRecorder>,
     pub(super) recording: ConferenceRecording,
+    /// Set while it is a video meeting.
+    pub(super) meeting: Option<Meeting>,
 }
 
 impl ConferenceTask {
@@ -127,6 +131,7 @@ impl ConferenceTask {
         Self {
             recorder: conferences.recorder.clone(),
             recording: ConferenceRecording::default(),
+            meeting: None,
             conferences,
             about,
             outboxes: focus.sites().map(outbox).collect(),
@@ -184,6 +189,8 @@ impl ConferenceTask {
         inputs.extend(self.relink());
         loop {
             self.take(inputs).await;
+            let displaced = self.look_at_meeting();
+            self.take(displaced).await;
             if stopping || self.focus.rules().ended || self.focus.is_over() {
                 self.ceased.token().cancel();
             }
@@ -228,7 +235,13 @@ impl ConferenceTask {
         let outboxes = self.outboxes.values().filter_map(SiteOutbox::due);
         let next_tick = (!self.is_root() && !self.finished).then_some(self.next_tick);
         let idle = if self.finished { self.tells_until } else { Instant::now() + IDLE_INTERVAL };
-        outboxes.chain(focus).chain(next_tick).chain(self.turns()).fold(idle, Instant::min)
+        let next_look = self.meeting.as_ref().map(|meeting| meeting.next_look);
+        outboxes
+            .chain(focus)
+            .chain(next_tick)
+            .chain(next_look)
+            .chain(self.turns())
+            .fold(idle, Instant::min)
     }
 
     /// Each input, and whatever follows from what is carried out.
@@ -251,6 +264,9 @@ impl ConferenceTask {
             }
             ConferenceOutput::Answer { leg, who } => self.answer(leg, who).await,
             ConferenceOutput::Refuse { leg, code } => self.refuse(leg, code).await,
+            ConferenceOutput::AskForKey { leg, key } if !self.needs_key(leg) => {
+                return Some(ConferenceInput::Leg { leg, event: MemberEvent::Key(key) });
+            }
             ConferenceOutput::AskForKey { leg, .. } => self.ask_for_key(leg),
             ConferenceOutput::Connect { leg, mute } => self.connect(leg, mute),
             ConferenceOutput::HangUp { leg, reason } => self.hang_up(leg, reason),
@@ -292,6 +308,15 @@ impl ConferenceTask {
             }
             ConferenceMessage::MoveIn(party, give_back) => {
                 self.move_in(*party, give_back).into_iter().collect()
+            }
+            ConferenceMessage::Seat(seat) => self.seat(*seat).await.into_iter().collect(),
+            ConferenceMessage::Follow(reply) => {
+                self.follow(reply);
+                Vec::new()
+            }
+            ConferenceMessage::SpeakersAnswered { site, known } => {
+                self.speakers_answered(&site, known);
+                Vec::new()
             }
             ConferenceMessage::Moved => self.reconnect_root(),
             ConferenceMessage::MakeRoom => {
@@ -342,7 +367,7 @@ impl ConferenceTask {
         conferences.subscribers.lock().unwrap_or_else(PoisonError::into_inner).remove(&room);
         conferences.views.remove(room);
         conferences.registry.lingers(room, birth);
-        self.finished = true;
+        (self.finished, self.meeting) = (true, None);
         self.tells_until = Instant::now() + Duration::from_millis(conferences.limits.lasts_ms);
         self.drop_saved();
         self.end_recording();
@@ -355,7 +380,14 @@ impl ConferenceTask {
     fn publish(&self) {
         let left = self.focus.left_ms().map(|left_ms| self.at(left_ms));
         self.conferences.registry.left(self.about.room, left);
+        let page = self.page();
+        self.meeting.iter().for_each(|meeting| meeting.show(&page.view));
+        self.conferences.views.write(page);
+    }
+
+    pub(super) fn page(&self) -> ConferencePage {
         let rules = self.focus.rules();
+        let speakers = self.meeting.as_ref().map(Meeting::speakers).unwrap_or_default();
         let mut by_who: BTreeMap<&str, (LegId, &ConferenceLeg, std::time::Instant)> =
             BTreeMap::new();
         for (id, (who, since)) in &self.leg_members {
@@ -366,6 +398,7 @@ impl ConferenceTask {
         let mut inputs = Vec::new();
         let mut members: Vec<MemberView> = Vec::new();
         for mut member in self.members(rules) {
+            member.speaks = member.state == MemberState::Joined && speakers.contains(&member.who);
             let of =
                 by_who.get(member.who.as_str()).filter(|_| member.site == self.conferences.site);
             if let Some((id, leg, since)) = of {
@@ -398,20 +431,23 @@ impl ConferenceTask {
             confirm: self.about.confirm,
             joined: self.focus.joined(),
             members,
+            removed: rules.removed.clone(),
+            speakers,
             audio_links: shown.collect(),
             missing: self.focus.missing(),
         };
-        self.conferences.views.write(ConferencePage { view, inputs, audio_links });
+        ConferencePage { view, inputs, audio_links }
     }
 
     /// Those that are known of, and those whose site has told nothing yet.
     fn members(&self, rules: &ConferenceRules) -> Vec<MemberView> {
         let lecturer = self.focus.lecturer();
-        let view = |who: String, site: SiteId, state| MemberView {
+        let view = |RemoteMember { who, site, state, is_seat }| MemberView {
             muted: rules.muted.contains(&who) || lecturer.is_some_and(|speaks| speaks != who),
             who,
             site,
             state,
+            is_seat,
             number: None,
             asked: false,
             held: false,
@@ -424,11 +460,14 @@ impl ConferenceTask {
             seen.iter().map(|one| (one.who.as_str(), &one.site)).collect();
         let unheard = self.about.members.iter();
         let unheard = unheard.filter(|one| !known.contains(&(one.who.as_str(), &one.site)));
-        let invited = weir_media_rules::conference::MemberState::Invited;
-        let unheard: Vec<MemberView> =
-            unheard.map(|one| view(one.who.clone(), one.site.clone(), invited)).collect();
-        let seen = seen.into_iter().map(|one| view(one.who, one.site, one.state));
-        seen.chain(unheard).collect()
+        let unheard = unheard.map(|one| RemoteMember {
+            who: one.who.clone(),
+            site: one.site.clone(),
+            state: MemberState::Invited,
+            is_seat: false,
+        });
+        let unheard: Vec<RemoteMember> = unheard.collect();
+        seen.into_iter().chain(unheard).map(view).collect()
     }
 }
 

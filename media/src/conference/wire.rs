@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use weir_media_rules::conference;
 use weir_media_rules::conference::{
     ConferenceRules, DIALS_MAX, Dial, Invited, MEMBERS_MAX, MemberState, RemoteMember, SITES_MAX,
+    SPEAKERS_MAX,
 };
 use weir_model::codec::{DecodeError, decode, encode};
 use weir_model::id::SiteId;
@@ -44,6 +45,16 @@ pub(super) enum ConferenceRequest {
     /// Like `Tell`, from a site that records the conference: the other one is to record its own
     /// people too. Format level 3.
     TellRecorded(Box<ConferenceStatus>),
+    /// Who speaks in a meeting at the asker's site or behind it, with levels in dBFS. Format
+    /// level 3.
+    Speakers {
+        room: u64,
+        speakers: Vec<(String, i8)>,
+    },
+    /// Asks the root of a meeting to open a branch at the asker's site. Format level 3.
+    TakePart {
+        room: u64,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,6 +138,8 @@ enum MemberStatus {
     Unreachable,
     Removed,
     Elsewhere,
+    /// Joined by a browser's line. Format level 3.
+    Seated,
 }
 
 /// Why bytes are no request.
@@ -154,7 +167,10 @@ impl ConferenceRequest {
         let bounded = match &request {
             Self::Open(open) => open.is_bounded(),
             Self::Tell(snapshot) | Self::TellRecorded(snapshot) => snapshot.is_bounded(),
-            Self::AudioLink { .. } | Self::AudioLinkClosed { .. } => true,
+            Self::AudioLink { .. } | Self::AudioLinkClosed { .. } | Self::TakePart { .. } => true,
+            Self::Speakers { speakers, .. } => {
+                speakers.len() <= SPEAKERS_MAX && speakers.iter().all(|(who, _)| is_short(who))
+            }
             Self::Order { order: ConferenceCommand::Invite(member), .. } => member.is_bounded(),
             Self::Order { order: ConferenceCommand::Redial(who), .. } => is_short(who),
         };
@@ -166,7 +182,9 @@ impl ConferenceRequest {
             Self::Open(open) => open.room,
             Self::Tell(snapshot) | Self::TellRecorded(snapshot) => snapshot.room,
             Self::AudioLink { room, .. } | Self::AudioLinkClosed { room, .. } => *room,
-            Self::Order { room, .. } => *room,
+            Self::Order { room, .. } | Self::Speakers { room, .. } | Self::TakePart { room } => {
+                *room
+            }
         }
     }
 }
@@ -261,8 +279,9 @@ impl ConferenceStatus {
             snapshot;
         let ConferenceRules { epoch, rank, site, locked, lecture, ended, muted, removed } = rules;
         let members = members.into_iter().take(SEEN_MAX);
-        let members =
-            members.map(|seen| (seen.who, seen.site, MemberStatus::of(seen.state))).collect();
+        let members = members
+            .map(|seen| (seen.who, seen.site, MemberStatus::of(seen.state, seen.is_seat)))
+            .collect();
         let missing = missing.into_iter().take(SITES_MAX).collect();
         Self {
             room,
@@ -288,7 +307,7 @@ impl ConferenceStatus {
             ConferenceRules { epoch, rank, site: by, locked, lecture, ended, muted, removed };
         let seen = |(who, site, stand): (String, SiteId, MemberStatus)| {
             let state = stand.state();
-            RemoteMember { who, site, state }
+            RemoteMember { who, site, state, is_seat: stand == MemberStatus::Seated }
         };
         let members = members.into_iter().map(seen).collect();
         conference::ConferenceSnapshot { room, from, rules, agreed, members, missing }
@@ -296,8 +315,9 @@ impl ConferenceStatus {
 }
 
 impl MemberStatus {
-    fn of(state: MemberState) -> Self {
+    fn of(state: MemberState, is_seat: bool) -> Self {
         match state {
+            MemberState::Joined if is_seat => Self::Seated,
             MemberState::Invited => Self::Invited,
             MemberState::Ringing => Self::Ringing,
             MemberState::Joined => Self::Joined,
@@ -315,7 +335,7 @@ impl MemberStatus {
         match self {
             Self::Invited => MemberState::Invited,
             Self::Ringing => MemberState::Ringing,
-            Self::Joined => MemberState::Joined,
+            Self::Joined | Self::Seated => MemberState::Joined,
             Self::Left => MemberState::Left,
             Self::Refused => MemberState::Refused,
             Self::NoAnswer => MemberState::NoAnswer,

@@ -97,6 +97,12 @@ pub enum LineError {
         number = .0
     ))]
     Full(usize),
+    #[error("{}", text!(
+        "本节点的会商席位已满（{number}），请改用电话入会",
+        "all {number} seats that this node has for meetings are taken; join by telephone",
+        number = .0
+    ))]
+    SeatsFull(usize),
     #[error("{}", text!("节点正忙，请稍后再试", "too many connect at once; try again in a moment"))]
     Busy,
     #[error("{}", text!(

@@ -236,8 +236,10 @@ impl SoftphoneCommandQueue {
     }
 }
 
-/// Consoles of a node that are telephones at once, and calls of each.
-pub(super) const LINES_MAX: usize = 32;
+/// Consoles of a node that are telephones at once.
+pub(super) const LINES_MAX: usize = 64;
+/// Lines of meetings' seats. They are counted apart, so that a meeting locks no dispatcher out.
+pub(super) const SEAT_LINES_MAX: usize = 64;
 
 /// Larger numbers than the default's are taken for the default's.
 #[derive(Debug, Clone, Copy)]

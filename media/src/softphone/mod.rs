@@ -14,7 +14,7 @@ mod session;
 mod speaker_line;
 mod stats;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod texts;
 mod view;
 mod worker;
@@ -54,8 +54,8 @@ use speaker_line::SpeakerRings;
 use worker::SoftphoneWorker;
 
 pub use action::{LineId, NoLineId};
-use commands::LINES_MAX;
 pub use commands::SoftphoneLimits;
+use commands::{LINES_MAX, SEAT_LINES_MAX};
 use session::CALLS_MAX;
 
 /// Offers that are answered at once, and how long one waits for its turn.
@@ -91,6 +91,17 @@ const TALK_LINE_SUFFIX: &str = " talk";
 /// The name under which a person has a second line, for talk groups. It never rings.
 pub fn talk_line_of(person: &str) -> String {
     format!("{person}{TALK_LINE_SUFFIX}")
+}
+
+const SEAT_LINE_SUFFIX: &str = " seat";
+
+/// The name of a seat's line in a meeting. It never rings.
+pub(crate) fn seat_line_of(key: u64) -> String {
+    format!("{key:016x}{SEAT_LINE_SUFFIX}")
+}
+
+fn is_seat_line(name: &str) -> bool {
+    name.ends_with(SEAT_LINE_SUFFIX)
 }
 
 /// What a browser is told.
@@ -151,7 +162,12 @@ impl SoftphonesShared {
 
 impl LineRegistry {
     fn telephones(&self) -> impl Iterator<Item = (&String, &SessionHandle)> {
-        self.desks.iter().filter(|(person, _)| !person.ends_with(TALK_LINE_SUFFIX))
+        let rings = |name: &str| !name.ends_with(TALK_LINE_SUFFIX) && !is_seat_line(name);
+        self.desks.iter().filter(move |(person, _)| rings(person))
+    }
+
+    fn seat_lines(&self) -> usize {
+        self.desks.keys().filter(|name| is_seat_line(name)).count()
     }
 
     fn view(&mut self, person: &str) -> &watch::Sender<ConsoleView> {
@@ -186,8 +202,11 @@ impl Softphones {
         let candidates = demultiplexer::candidates(local, &advertise);
         let here = *candidates.first().ok_or(WebrtcStartError::NoAddress)?;
         // Old lines and new ones of the same people, for a moment.
-        let queue = SoftphoneCommandQueue::new(2 * limits.lines, CALLS_MAX * limits.lines)
-            .map_err(failed)?;
+        let queue = SoftphoneCommandQueue::new(
+            2 * (limits.lines + SEAT_LINES_MAX),
+            CALLS_MAX * limits.lines + SEAT_LINES_MAX,
+        )
+        .map_err(failed)?;
         let queue = Arc::new(queue);
         let traffic = queue.counters.traffic.clone();
         let wire = WebrtcSocket { socket, six: local.is_ipv6(), here, traffic };
@@ -250,10 +269,15 @@ impl Softphones {
         if shared.stop.is_cancelled() {
             return Err(LineError::Stopped);
         }
-        if registry.desks.len() >= shared.limits.lines && !registry.desks.contains_key(person) {
-            return Err(LineError::Full(shared.limits.lines));
+        let (seats, consoles_max) = (registry.seat_lines(), shared.limits.lines);
+        match is_seat_line(person) {
+            _ if registry.desks.contains_key(person) => Ok(()),
+            true if seats >= SEAT_LINES_MAX => Err(LineError::SeatsFull(SEAT_LINES_MAX)),
+            false if registry.desks.len() - seats >= consoles_max => {
+                Err(LineError::Full(consoles_max))
+            }
+            _ => Ok(()),
         }
-        Ok(())
     }
 
     async fn answer(
@@ -335,15 +359,39 @@ impl Softphones {
         }
     }
 
+    /// Ends every connection of a line. The `newest` may be too new for its view.
+    pub async fn end_all(&self, person: &str, newest: Option<LineId>) {
+        let view = self.seen(person);
+        for connection in [newest, view.coming, view.line].into_iter().flatten() {
+            self.end(person, connection).await;
+        }
+    }
+
     /// Does what the person at a line wants, and says which call that was.
     ///
     /// # Errors
     /// Why not; nothing has changed then, unless it says that it took too long.
     pub async fn act(&self, person: &str, line: LineId, act: Act) -> Result<CallId, ActError> {
+        self.ask(person, |reply| ConsoleCommand::Act { line, act, reply }).await
+    }
+
+    /// Makes a call that is handed to the caller of this function instead of the exchange.
+    pub(crate) async fn call_directly(
+        &self,
+        person: &str,
+        line: LineId,
+    ) -> Result<ConsoleIncoming, ActError> {
+        self.ask(person, |reply| ConsoleCommand::CallDirectly { line, reply }).await
+    }
+
+    async fn ask<T>(
+        &self,
+        person: &str,
+        order: impl FnOnce(oneshot::Sender<Result<T, ActError>>) -> ConsoleCommand,
+    ) -> Result<T, ActError> {
         let session = self.session_of(person).ok_or(ActError::NoLine)?;
         let (reply, done) = oneshot::channel();
-        let order = ConsoleCommand::Act { line, act, reply };
-        session.send_timeout(order, COMMAND_TIMEOUT).await.map_err(|error| match error {
+        session.send_timeout(order(reply), COMMAND_TIMEOUT).await.map_err(|error| match error {
             mpsc::error::SendTimeoutError::Timeout(_) => ActError::Late,
             mpsc::error::SendTimeoutError::Closed(_) => ActError::NoLine,
         })?;
@@ -417,6 +465,11 @@ impl Softphones {
         let shared = &self.shared;
         let id = shared.calls.fetch_add(1, Ordering::Relaxed);
         TaskChannels::new(id, shared.ports.address())
+    }
+
+    /// How many of the lines belong to seats of meetings.
+    pub fn seat_lines(&self) -> usize {
+        self.shared.registry().seat_lines()
     }
 
     pub fn stats(&self) -> PhoneStats {

@@ -14,13 +14,13 @@ use weir_media_host::random::random_u64;
 use weir_media_rules::intersite::{CloseReason, RemoteLegCommand, RemoteLegEvent as CallEvent};
 use weir_model::id::CallId;
 
-use super::Softphones;
 use super::action::LineId;
 use super::action::{Act, ActError, ConsoleIncoming, Ring};
 use super::commands::{BrowserConnection, CallAudioPort};
 use super::leg::{ConsoleLeg, ConsoleLegOutput, ConsoleLegState, WrongState};
 use super::ports::SoftphonePorts;
 use super::view::{ConsoleCallState, ConsoleCallView, ConsoleView};
+use super::{Softphones, is_seat_line};
 use crate::intersite::TaskChannels;
 
 /// Calls that have ended and are still shown.
@@ -43,6 +43,10 @@ pub(super) enum ConsoleCommand {
         line: LineId,
         act: Act,
         reply: oneshot::Sender<Result<CallId, ActError>>,
+    },
+    CallDirectly {
+        line: LineId,
+        reply: oneshot::Sender<Result<ConsoleIncoming, ActError>>,
     },
     End {
         line: LineId,
@@ -346,7 +350,9 @@ impl ConsoleSession {
             held.settle(now_ms);
         }
         let ended = self.calls.iter().filter(|held| held.ended_ms.is_some()).count();
-        for _ in ENDED_MAX..ended {
+        // A seat has no list of calls, and its place is free for another at once.
+        let shown_max = if is_seat_line(&self.person) { 0 } else { ENDED_MAX };
+        for _ in shown_max..ended {
             if let Some(at) = self.calls.iter().position(|held| held.ended_ms.is_some()) {
                 self.calls.remove(at);
             }
@@ -384,17 +390,26 @@ impl ConsoleSession {
             }
             ConsoleCommand::Rung { ring, ends } => self.rung(*ring, ends),
             ConsoleCommand::Act { line, act, reply } => {
-                let done = match &self.line {
-                    Some(ours) if ours.id == line => self.act(act),
-                    Some(_) | None => Err(match &self.coming {
-                        Some(ours) if ours.id == line => ActError::NotConnected,
-                        Some(_) | None => ActError::NoLine,
-                    }),
-                };
                 // Who asked may have given up.
-                let _ = reply.send(done);
+                let _ = reply.send(self.check_line(line).and_then(|()| self.act(act)));
+            }
+            ConsoleCommand::CallDirectly { line, reply } => {
+                let dial = |()| self.dial(String::new(), None);
+                let dialled = self.check_line(line).and_then(dial);
+                let _ = reply.send(dialled.map(|(incoming, call)| {
+                    self.calls.push(call);
+                    incoming
+                }));
             }
             ConsoleCommand::End { line } => self.leaves(line),
+        }
+    }
+
+    fn check_line(&self, line: LineId) -> Result<(), ActError> {
+        match (&self.line, &self.coming) {
+            (Some(ours), _) if ours.id == line => Ok(()),
+            (_, Some(ours)) if ours.id == line => Err(ActError::NotConnected),
+            _ => Err(ActError::NoLine),
         }
     }
 
@@ -483,6 +498,20 @@ impl ConsoleSession {
         with: String,
         parked: Option<CallId>,
     ) -> Result<CallId, ActError> {
+        let (incoming, call) = self.dial(to, parked)?;
+        let id = call.id;
+        self.phones.shared.arrivals.try_send(incoming).map_err(|_| ActError::Full)?;
+        self.hold_others(id);
+        self.calls.push(ConsoleCall { with, ..call });
+        Ok(id)
+    }
+
+    /// Both ends of a new call.
+    fn dial(
+        &self,
+        to: String,
+        parked: Option<CallId>,
+    ) -> Result<(ConsoleIncoming, ConsoleCall), ActError> {
         if !self.line.as_ref().is_some_and(|line| line.is(BrowserConnection::Connected)) {
             return Err(ActError::NotConnected);
         }
@@ -497,11 +526,9 @@ impl ConsoleSession {
         let (ends, call) = self.phones.ends();
         let from = self.number.clone();
         let incoming = ConsoleIncoming { id, from, to, parked, offer, call };
-        shared.arrivals.try_send(incoming).map_err(|_| ActError::Full)?;
-        self.hold_others(id);
-        self.calls.push(ConsoleCall {
+        let call = ConsoleCall {
             id,
-            with,
+            with: String::new(),
             name: String::new(),
             emergency: false,
             is_ordered: false,
@@ -511,8 +538,8 @@ impl ConsoleSession {
             shown: ConsoleCallState::Dialling,
             since_unix_ms: wall_ms(),
             ended_ms: None,
-        });
-        Ok(id)
+        };
+        Ok((incoming, call))
     }
 }
 

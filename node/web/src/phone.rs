@@ -121,7 +121,9 @@ pub(crate) fn offer_refused(error: &LineError) -> Problem {
     match error {
         LineError::Offer(weir_video::webrtc::OfferError::TooLong) => Problem::too_large(64 << 10),
         LineError::Offer(_) => Problem::bad_request(error),
-        LineError::Full(_) | LineError::Busy | LineError::Stopped => Problem::busy(error),
+        LineError::Full(_) | LineError::SeatsFull(_) | LineError::Busy | LineError::Stopped => {
+            Problem::busy(error)
+        }
     }
 }
 

@@ -78,7 +78,7 @@ pub(crate) async fn confer(
     let (id, number) = match rooms.as_slice() {
         [] if rings_nobody && calls.is_empty() => return Err(member_count()),
         [] => {
-            let asked = OpenAsked { room: None, members, confirm: None };
+            let asked = OpenAsked { room: None, members, confirm: None, video: false };
             convene(&web.exchange, Some(session.person.clone()), asked, Some(&line.number)).await?
         }
         [room] if rings_nobody => joined(&directory, conferences, &session.person, room)?,

@@ -51,6 +51,7 @@ impl PlanEngine {
                     min_join: asked.min_join,
                     wait_s: asked.wait_s,
                     confirm: asked.confirm,
+                    video: asked.video,
                 }
             }
             _ => return pass_since(now, run, step, &target, StepState::Superseded, now.mono),

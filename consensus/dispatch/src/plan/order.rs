@@ -113,6 +113,8 @@ pub enum EffectAction {
         wait_s: u32,
         /// The key that lets in who has answered; `None`: at once.
         confirm: Option<u8>,
+        /// It is to be a video meeting.
+        video: bool,
     },
     /// Watches a camera, wherever it stands, and keeps it open for `hold_s` after
     /// its first picture, whoever else looks. Done, with

@@ -2,6 +2,8 @@
 //! rung, and whoever answers is in it. Who that is and where each of them is rung
 //! comes from the directory alone.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 use super::RosterName;
@@ -17,9 +19,11 @@ pub const ROSTERS_PER_CONFERENCE_MAX: usize = 8;
 pub const CONFERENCE_JOIN_TIMEOUT_S: u32 = 60;
 /// How a room's number begins, behind the prefix of its site.
 const ROOMS: char = '5';
+const VIDEO_SUFFIX: &str = "+video";
 
 /// Opens a conference and rings everybody on its rosters at once.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "StoredOpen", into = "StoredOpen")]
 pub struct ConferenceOpen {
     /// 500 to 599. Behind the prefix of the site of the launch it is the number
     /// that lets others in.
@@ -32,6 +36,49 @@ pub struct ConferenceOpen {
     /// The key that lets a person in who has answered, 0 to 9; without one,
     /// whoever answers is in at once.
     pub confirm: Option<u8>,
+    /// It is a video meeting, and its people are also texted their links. Format level 3.
+    pub video: bool,
+}
+
+/// Samples of sealed levels hold this text, so a step without pictures does not mention them.
+impl fmt::Debug for ConferenceOpen {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut shown = f.debug_struct("ConferenceOpen");
+        shown.field("room", &self.room).field("rosters", &self.rosters);
+        shown.field("min_join", &self.min_join).field("wait_s", &self.wait_s);
+        shown.field("confirm", &self.confirm);
+        if self.video {
+            shown.field("video", &self.video);
+        }
+        shown.finish()
+    }
+}
+
+/// The stored shape is sealed and has no field for `video`, which follows the room's digits.
+#[derive(Serialize, Deserialize)]
+#[serde(rename = "ConferenceOpen")]
+struct StoredOpen {
+    room: String,
+    rosters: Vec<RosterName>,
+    min_join: u32,
+    wait_s: u32,
+    confirm: Option<u8>,
+}
+
+impl From<ConferenceOpen> for StoredOpen {
+    fn from(open: ConferenceOpen) -> Self {
+        let ConferenceOpen { room, rosters, min_join, wait_s, confirm, video } = open;
+        let room = if video { room + VIDEO_SUFFIX } else { room };
+        Self { room, rosters, min_join, wait_s, confirm }
+    }
+}
+
+impl From<StoredOpen> for ConferenceOpen {
+    fn from(StoredOpen { room, rosters, min_join, wait_s, confirm }: StoredOpen) -> Self {
+        let digits = room.strip_suffix(VIDEO_SUFFIX).map(str::to_owned);
+        let (video, room) = (digits.is_some(), digits.unwrap_or(room));
+        Self { room, rosters, min_join, wait_s, confirm, video }
+    }
 }
 
 /// Somebody whom a conference rings.

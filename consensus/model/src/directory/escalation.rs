@@ -42,6 +42,9 @@ pub struct EscalationPolicy {
     pub conference_from: AlarmLevel,
     pub conference: Vec<RosterName>,
     pub room: String,
+    /// The conference is a video meeting.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub conference_video: bool,
     pub watch: Vec<Watched>,
     /// How long equipment may fail before that is an alarm.
     pub fault_after_s: u32,
@@ -58,6 +61,7 @@ impl Default for EscalationPolicy {
             conference_from: AlarmLevel::Off,
             conference: vec![RosterName::SiteDuty],
             room: "500".into(),
+            conference_video: false,
             watch: Vec::new(),
             fault_after_s: 120,
         }
@@ -76,8 +80,8 @@ impl EscalationPolicy {
     /// People press 1 to come in, so that no mailbox takes part.
     pub fn conference_step(&self) -> ConferenceOpen {
         let (room, rosters) = (self.room.clone(), self.conference.clone());
-        let wait_s = CONFERENCE_JOIN_TIMEOUT_S;
-        ConferenceOpen { room, rosters, min_join: 2, wait_s, confirm: Some(1) }
+        let (wait_s, video) = (CONFERENCE_JOIN_TIMEOUT_S, self.conference_video);
+        ConferenceOpen { room, rosters, min_join: 2, wait_s, confirm: Some(1), video }
     }
 }
 

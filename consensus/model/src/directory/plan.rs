@@ -196,9 +196,13 @@ impl Plan {
         *self == Self { version: self.version, ..other.clone() }
     }
 
-    pub(super) fn turns_cameras(&self) -> bool {
-        let mut kinds = self.steps.iter().map(|step| &step.kind);
-        kinds.any(|kind| matches!(kind, StepKind::VideoPull(pull) if pull.preset.is_some()))
+    /// The first key of its steps that came with format level 3.
+    pub(super) fn third_level_key(&self) -> Option<&'static str> {
+        self.steps.iter().find_map(|step| match &step.kind {
+            StepKind::VideoPull(pull) if pull.preset.is_some() => Some("preset"),
+            StepKind::ConferenceOpen(conference) if conference.video => Some("video"),
+            _ => None,
+        })
     }
 
     /// The audio files that the plan plays, each once.

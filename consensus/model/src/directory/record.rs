@@ -64,7 +64,9 @@ impl Record {
     pub fn level(&self) -> u8 {
         let roles: Vec<RoleKind> = match self {
             Self::Person(person) => person.roles.iter().map(|held| held.role).collect(),
-            Self::Plan(plan) if plan.turns_cameras() => return crate::format::THIRD_LEVEL,
+            Self::Plan(plan) if plan.third_level_key().is_some() => {
+                return crate::format::THIRD_LEVEL;
+            }
             Self::Plan(plan)
                 if plan.steps.iter().any(|step| {
                     matches!(step.kind, StepKind::GroupCall(_) | StepKind::PaLive(_))

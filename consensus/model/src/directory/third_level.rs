@@ -18,6 +18,7 @@ const NEW_KEYS: &[(&str, &[&str])] = &[
     ("calendar", &["name"]),
     ("camera", &["position", "second_url", "footage", "footage_days"]),
     ("duty", &["shifts"]),
+    ("escalation", &["conference_video"]),
     ("layer", &["sha256"]),
     ("recording", &["dispatch"]),
     ("roster", &["name"]),
@@ -40,7 +41,7 @@ impl ChangeSet {
             }
             Change::Put(Record::Camera(camera)) if camera.pushes() => Some("url = push"),
             Change::Put(Record::Camera(camera)) => camera.gb_channel().map(|_| "url = gb28181"),
-            Change::Put(Record::Plan(plan)) => plan.turns_cameras().then_some("preset"),
+            Change::Put(Record::Plan(plan)) => plan.third_level_key(),
             _ => None,
         })
     }

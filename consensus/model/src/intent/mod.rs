@@ -160,6 +160,11 @@ impl IntentBody {
     pub fn level(&self) -> u8 {
         match self {
             Self::Area(_) => THIRD_LEVEL,
+            Self::Alarm(AlarmResponse { action: AlarmAction::Conference(open), .. })
+                if open.video =>
+            {
+                THIRD_LEVEL
+            }
             Self::Broadcast(_) | Self::StopZone { .. } | Self::Alarm(_) => SEALED_LEVEL,
             Self::Launch { .. }
             | Self::Abort { .. }

@@ -220,15 +220,19 @@ impl Focus {
             self.out.push(ConferenceOutput::Refuse { leg, code });
             return;
         }
-        self.members.entry(who.clone()).or_insert_with(|| Member::new(Vec::new(), None));
+        self.let_in(leg, &who);
+    }
+
+    pub(super) fn let_in(&mut self, leg: LegId, who: &str) {
+        self.members.entry(who.to_owned()).or_insert_with(|| Member::new(Vec::new(), None));
         let state = MemberLegState::In { mute: None };
-        self.legs.insert(leg, MemberLeg { who: who.clone(), state });
-        self.out.push(ConferenceOutput::Answer { leg, who: who.clone() });
-        self.join(leg, &who);
+        self.legs.insert(leg, MemberLeg { who: who.to_owned(), state });
+        self.out.push(ConferenceOutput::Answer { leg, who: who.to_owned() });
+        self.join(leg, who);
     }
 
     /// One who came by itself and has left makes room.
-    fn forget_a_guest(&mut self) -> bool {
+    pub(super) fn forget_a_guest(&mut self) -> bool {
         let mut members = self.members.iter();
         let left = members.find(|(_, one)| one.dials.is_empty() && one.state == MemberState::Left);
         let left = left.map(|(who, _)| who.clone());

@@ -9,8 +9,10 @@ mod member;
 mod order;
 mod resumed;
 mod rules;
+mod seats;
 mod settle;
 mod sites;
+mod speakers;
 #[cfg(test)]
 mod tests;
 
@@ -26,6 +28,7 @@ pub use order::{
 };
 pub use rules::ConferenceRules;
 pub use sites::{ConferenceSnapshot, RemoteMember};
+pub use speakers::{ActiveSpeakers, SPEAKER_LOOK_INTERVAL_MS, SPEAKERS_MAX, Speaker};
 
 use legs::MemberLeg;
 use member::Member;
@@ -82,6 +85,12 @@ pub struct Focus {
     orphan: bool,
     /// Since when nobody is in it.
     empty_ms: Option<u64>,
+    /// By member, the leg that is a browser's line. No such leg outlives the node.
+    #[serde(skip)]
+    seats: BTreeMap<String, LegId>,
+    /// Members who are to be rung once their seat's line has ended, and until when.
+    #[serde(skip)]
+    recalls: BTreeMap<String, u64>,
     #[serde(skip)]
     out: Vec<ConferenceOutput>,
 }
@@ -125,6 +134,8 @@ impl Focus {
             joined_ever: BTreeSet::new(),
             orphan: false,
             empty_ms: None,
+            seats: BTreeMap::new(),
+            recalls: BTreeMap::new(),
             out: Vec::new(),
         };
         setup.members.into_iter().for_each(|member| focus.invite(member));
@@ -174,6 +185,8 @@ impl Focus {
             ConferenceInput::CallIn { leg, number, enters } => {
                 self.call_in(leg, short(number), enters)
             }
+            ConferenceInput::Seat { leg, who } => self.take_seat(leg, short(who)),
+            ConferenceInput::Displaced { who } => self.displace(&who),
             ConferenceInput::Placed { dial, legs } => self.placed(dial, legs),
             ConferenceInput::NotPlaced { dial, why } => self.not_placed(dial, why),
             ConferenceInput::Leg { leg, event } => self.handle_event(leg, event),
@@ -195,7 +208,7 @@ impl Focus {
     /// All is said; what is on its way must not ring on.
     fn late(&mut self, input: ConferenceInput) {
         match input {
-            ConferenceInput::CallIn { leg, .. } => {
+            ConferenceInput::CallIn { leg, .. } | ConferenceInput::Seat { leg, .. } => {
                 self.out.push(ConferenceOutput::Refuse { leg, code: 480 })
             }
             ConferenceInput::Placed { dial, legs } => {
@@ -210,6 +223,7 @@ impl Focus {
             }
             ConferenceInput::Begin
             | ConferenceInput::Resumed { .. }
+            | ConferenceInput::Displaced { .. }
             | ConferenceInput::Leg { .. }
             | ConferenceInput::Order { .. }
             | ConferenceInput::Linked { .. }
@@ -275,7 +289,9 @@ impl Focus {
             FocusCommand::Remove { who } => _ = self.rules.removed.insert(short(who)),
             FocusCommand::Invite(invited) => {
                 self.rules.removed.remove(&invited.who);
+                let who = short(invited.who.clone());
                 self.invite(invited);
+                self.recall_if_seated(&who);
             }
             FocusCommand::Redial { who } => {
                 self.rules.removed.remove(&who);
@@ -373,7 +389,8 @@ impl Focus {
                 // A branch speaks for its own people only.
                 link.set_members(members.into_iter().filter(|seen| seen.site == from));
                 link.judged = link.judged.max(rules.epoch);
-                let names = link.members.iter().filter(|(_, state)| **state == MemberState::Joined);
+                let names =
+                    link.members.iter().filter(|(_, (state, _))| *state == MemberState::Joined);
                 let names: Vec<String> = names.map(|((who, _), _)| who.clone()).collect();
                 names.into_iter().for_each(|who| self.has_joined(who));
                 // The first that is left since then is the highest.
@@ -404,16 +421,18 @@ impl Focus {
             who: who.clone(),
             site: self.site.clone(),
             state: member.state,
+            is_seat: self.has_seat_here(who),
         });
         own.chain(self.seen()).collect()
     }
 
     fn seen(&self) -> impl Iterator<Item = RemoteMember> {
         let all = self.links.values().flat_map(|link| &link.members);
-        all.map(|((who, site), state)| RemoteMember {
+        all.map(|((who, site), (state, is_seat))| RemoteMember {
             who: who.clone(),
             site: site.clone(),
             state: *state,
+            is_seat: *is_seat,
         })
     }
 

@@ -122,6 +122,15 @@ pub enum ConferenceInput {
         /// It may come in though nobody has invited it.
         enters: bool,
     },
+    /// The line of a browser that was admitted to the meeting. It is answered like a caller.
+    Seat {
+        leg: LegId,
+        who: String,
+    },
+    /// This member is a telephone of somebody who has taken a seat under another name.
+    Displaced {
+        who: String,
+    },
     /// These legs are on their way.
     Placed {
         dial: DialId,

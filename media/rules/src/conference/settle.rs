@@ -18,6 +18,7 @@ impl Focus {
         self.give_up();
         self.take_out_removed();
         self.yield_rank();
+        self.settle_seats();
         self.ring_due();
         self.connect_members();
         self.count();
@@ -36,7 +37,7 @@ impl Focus {
     fn is_deserted(&mut self) -> bool {
         let here = self.members.values().map(|member| member.state);
         let links = self.links.values().filter(|link| link.up);
-        let there = links.flat_map(|link| link.members.values().copied());
+        let there = links.flat_map(|link| link.members.values().map(|(state, _)| *state));
         if here.chain(there).any(|state| state == MemberState::Joined) {
             self.empty_ms = None;
             return false;
@@ -67,13 +68,14 @@ impl Focus {
         }
     }
 
-    /// Nobody is rung here who has joined elsewhere.
+    /// Nobody is rung here who has joined elsewhere. A seat goes before a telephone.
     fn yield_rank(&mut self) {
         let missing = self.missing();
         let mut elsewhere: BTreeMap<String, bool> = BTreeMap::new();
-        for RemoteMember { who, site, state } in self.seen() {
+        for RemoteMember { who, site, state, is_seat } in self.seen() {
             if state == MemberState::Joined && !missing.contains(&site) {
-                let first = self.precedes(&site);
+                let is_tie = is_seat == self.has_seat_here(&who);
+                let first = if is_tie { self.precedes(&site) } else { is_seat };
                 *elsewhere.entry(who).or_default() |= first;
             }
         }

@@ -19,6 +19,8 @@ pub struct RemoteMember {
     pub who: String,
     pub site: SiteId,
     pub state: MemberState,
+    /// It has joined by a browser's line.
+    pub is_seat: bool,
 }
 
 /// From a branch to the root: its own members. From the root to a branch: all
@@ -55,8 +57,9 @@ pub(super) struct BranchLink {
     audio_link: AudioLinkState,
     #[serde(skip)]
     audio_link_tries: u32,
+    /// Each with its state, and whether it has joined by a seat.
     #[serde(skip)]
-    pub(super) members: BTreeMap<(String, SiteId), MemberState>,
+    pub(super) members: BTreeMap<(String, SiteId), (MemberState, bool)>,
     #[serde(skip)]
     pub(super) missing: BTreeSet<SiteId>,
     /// At the root: the last of this site's commands that was decided.
@@ -93,8 +96,9 @@ impl BranchLink {
     }
 
     pub(super) fn set_members(&mut self, members: impl Iterator<Item = RemoteMember>) {
-        let members =
-            members.take(REMOTE_MEMBERS_MAX).map(|seen| ((seen.who, seen.site), seen.state));
+        let members = members
+            .take(REMOTE_MEMBERS_MAX)
+            .map(|seen| ((seen.who, seen.site), (seen.state, seen.is_seat)));
         self.members = members.collect();
     }
 

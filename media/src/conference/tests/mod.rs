@@ -3,6 +3,7 @@
 
 mod hostile;
 mod joining;
+mod meeting;
 mod phone;
 mod sites;
 mod takeover;
@@ -157,6 +158,8 @@ impl Net {
                     ConferenceRequest::Open(_)
                     | ConferenceRequest::Tell(_)
                     | ConferenceRequest::TellRecorded(_)
+                    | ConferenceRequest::Speakers { .. }
+                    | ConferenceRequest::TakePart { .. }
                     | ConferenceRequest::Order { .. } => {}
                 }
                 if net.cut.load(Ordering::Relaxed) { Err("cut".to_owned()) } else { Ok(answer) }

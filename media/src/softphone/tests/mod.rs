@@ -2,7 +2,7 @@
 //! another WebRTC session over real sockets on loopback, and a bridge that is a
 //! test. The legs' rules by themselves.
 
-mod browser;
+pub(crate) mod browser;
 mod exchange;
 mod lines;
 mod rules;

@@ -2,6 +2,8 @@
 //! journal, and what is said to who is asked for a key. It refuses to ring anybody
 //! of another site itself: that site's node does.
 
+mod video;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -13,6 +15,7 @@ use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
 use weir_consensus::site::{EffectReport, Site};
 use weir_consensus::store::AppliedView;
+use weir_core::config::Config;
 use weir_core::sounds::Sounds;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_media::audio::Clip;
@@ -24,6 +27,8 @@ use weir_media::conference::{
 use weir_model::directory::{Attendee, Codec, Contact, Directory, Numbering, join_prompt};
 use weir_model::id::{ActivationId, ConferenceId, PersonId, SiteId};
 use weir_model::journal::{EffectKey, EffectResult, FactBody, LeaveReason, Proof};
+
+pub use video::{VideoRequest, VideoRequests};
 
 /// What a conference reports and nobody has read yet.
 const REPORTS_MAX: usize = 16;
@@ -55,6 +60,7 @@ pub struct NodeConferences {
     /// Those that a plan waits for, and how it stops waiting.
     pub live: Arc<Mutex<BTreeMap<EffectKey, CancellationToken>>>,
     pub opened: OpenedBy,
+    pub video: VideoRequests,
 }
 
 /// By which plan's run a conference was opened.
@@ -68,6 +74,8 @@ struct ConferenceStep<'a> {
     min_join: u32,
     wait: Duration,
     confirm: Option<char>,
+    video: bool,
+    run: ActivationId,
 }
 
 impl NodeConferences {
@@ -112,7 +120,7 @@ impl NodeConferences {
         ends_in: Duration,
         cease: &CancellationToken,
     ) -> Option<(EffectResult, Proof)> {
-        let EffectAction::Confer { conference, number, members, min_join, wait_s, confirm } =
+        let EffectAction::Confer { conference, number, members, min_join, wait_s, confirm, video } =
             &order.action
         else {
             return None;
@@ -126,6 +134,8 @@ impl NodeConferences {
             min_join: *min_join,
             wait: Duration::from_secs(u64::from(*wait_s)),
             confirm: confirm.and_then(|key| char::from_digit(u32::from(key), 10)),
+            video: *video,
+            run: order.key.activation,
         };
         self.remember(*conference, order.key.activation);
         let (told, reports) = mpsc::channel(REPORTS_MAX);
@@ -136,10 +146,34 @@ impl NodeConferences {
         };
         let opened = self.open(conferences, order, told, asked.confirm).await;
         match opened {
-            Ok(()) => self.wait(&asked, reports, cease).await,
+            Ok(()) => {
+                self.open_video(&asked, asked.conference);
+                self.wait(&asked, reports, cease).await
+            }
             Err(ConferenceError::RoomInUse(_)) => self.join(conferences, &asked, cease).await,
             Err(error) => no_way(error.to_string()),
         }
+    }
+
+    /// The step does not wait for the pictures: it is done when enough people hear each other.
+    fn open_video(&self, asked: &ConferenceStep<'_>, conference: ConferenceId) {
+        if !asked.video {
+            return;
+        }
+        let directory = self.agreed.borrow().state.directory.clone();
+        let roster = asked.members.iter().map(|one| invited(&directory, one)).collect();
+        let (number, title) = (asked.number.to_owned(), title(&directory, asked.number));
+        let (requests, run) = (self.video.clone(), Some(asked.run));
+        self.tasks.spawn(async move {
+            let request =
+                |done| VideoRequest { conference, number, title, roster, by: None, run, done };
+            if let Err(problem) = requests.ask(request).await {
+                tracing::warn!(
+                    %conference, why = %problem.detail,
+                    "预案的会商未能开启视频 / a plan's conference has no pictures"
+                );
+            }
+        });
     }
 
     /// A conference that everybody has left and nobody has ended makes room. `key` must be
@@ -294,6 +328,7 @@ impl NodeConferences {
                 conferences.order(view.conference, FocusCommand::Invite(one), PLAN_RANK);
             }
         }
+        self.open_video(asked, ConferenceId(view.conference));
         let (by, wanted) = (Instant::now() + asked.wait, asked.min_join);
         // Conferences announce no change of their members.
         let mut turns = interval(OPEN_ROOM_POLL_INTERVAL);
@@ -392,6 +427,31 @@ fn dial(directory: &Directory, site: &SiteId, contact: &Contact, line: usize) ->
     }
 }
 
+/// The ways to ring a person or a number into the conference of `root`, the best first.
+pub fn own_telephones(
+    directory: &Directory,
+    config: &Config,
+    root: &SiteId,
+    named: &str,
+) -> Vec<Invited> {
+    let person = named.parse::<PersonId>().ok().filter(|id| directory.people.contains_key(id));
+    let Some(person) = person else {
+        return number(directory, &config.site, &config.numbering(), named).into_iter().collect();
+    };
+    let at_home = directory.attendee(person, root);
+    let here = Attendee { site: config.site.clone(), ..at_home.clone() };
+    let ways = [at_home, here].map(|attendee| invited(directory, &attendee));
+    ways.into_iter().filter(|way| !way.dials.is_empty()).collect()
+}
+
+/// A radio at its gateway's site, or a talk group of this site.
+fn on_the_air(directory: &Directory, site: &SiteId, number: &str) -> Option<Invited> {
+    let group = || directory.talk_group(number).filter(|group| group.sites.contains(site));
+    let site = directory.site_of_radio(number).or_else(|| group().map(|_| site.clone()))?;
+    let dials = vec![Dial { number: number.to_owned(), dial: None, at: None }];
+    Some(Invited { who: number.to_owned(), dials, site })
+}
+
 /// Whoever has a number: of any site, or outside where this site has a trunk.
 pub(crate) fn number(
     directory: &Directory,
@@ -400,6 +460,9 @@ pub(crate) fn number(
     named: &str,
 ) -> Option<Invited> {
     let meant = numbering.read(named)?;
+    if let Some(invited) = on_the_air(directory, site, &meant.digits) {
+        return Some(invited);
+    }
     let (at, contact) = match directory.extensions.get(meant.digits.as_str()) {
         Some(known) => (known.site.clone(), Contact::Extension(known.number.clone())),
         None => {
@@ -434,7 +497,8 @@ pub(crate) fn named_elsewhere(
     {
         return Some(invited(directory, &directory.attendee(person, site)));
     }
-    directory.extensions.get(named).filter(|known| known.site == *site)?;
+    let at = directory.extensions.get(named).map(|known| known.site.clone());
+    at.or_else(|| directory.site_of_radio(named)).filter(|at| at == site)?;
     number(directory, site, &Numbering::default(), named)
 }
 
@@ -511,6 +575,7 @@ mod tests {
             who: "li".into(),
             site: SiteId::new(*site).unwrap(),
             state: *state,
+            is_seat: false,
             muted: false,
             number: None,
             asked: false,
@@ -532,6 +597,8 @@ mod tests {
             confirm,
             joined: 0,
             members: people.iter().map(member).collect(),
+            removed: BTreeSet::new(),
+            speakers: Vec::new(),
             audio_links: Vec::new(),
             missing: [SiteId::new("R1").unwrap()].into(),
         }

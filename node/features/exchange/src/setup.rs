@@ -13,7 +13,7 @@ use weir_core::state::Core;
 use weir_core::tasks::Tasks;
 
 use crate::broadcast::Broadcasts;
-use crate::conferences::{self, NodeConferences};
+use crate::conferences::{self, NodeConferences, VideoRequests};
 use crate::failover::PreparedPair;
 use crate::failover::parts::PairParts;
 use crate::state::ExchangeApi;
@@ -39,6 +39,7 @@ fn no_rooms(sites: &Sites, sounds: &Arc<Sounds>, tasks: &TaskTracker) -> NodeCon
         tasks: tasks.clone(),
         live: Arc::default(),
         opened: Arc::default(),
+        video: VideoRequests::default(),
     }
 }
 

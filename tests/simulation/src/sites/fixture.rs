@@ -137,7 +137,7 @@ fn people() -> anyhow::Result<Vec<Record>> {
 fn meeting() -> anyhow::Result<Record> {
     let rosters = vec![RosterName::Fixed(RosterId::new("heads")?)];
     let (room, min_join, wait_s, confirm) = (ROOM.to_owned(), MIN_JOIN, 10, None);
-    let meeting = ConferenceOpen { room, rosters, min_join, wait_s, confirm };
+    let meeting = ConferenceOpen { room, rosters, min_join, wait_s, confirm, video: false };
     let then = step("s2", StepKind::Delay { s: 30 })?;
     plan(PLANS[4], Level::Orange, vec![step("s1", StepKind::ConferenceOpen(meeting))?, then])
 }

@@ -15,8 +15,18 @@ pub(super) const MIN_JOIN: u32 = 2;
 pub(super) fn meeting(id: &str, rosters: &[&str]) -> Step {
     let rosters = rosters.iter().map(|name| name.parse().unwrap()).collect();
     let (room, min_join, wait_s) = ("500".into(), MIN_JOIN, 60);
-    let confirm = Some(1);
-    step(id, StepKind::ConferenceOpen(ConferenceOpen { room, rosters, min_join, wait_s, confirm }))
+    let (confirm, video) = (Some(1), false);
+    step(
+        id,
+        StepKind::ConferenceOpen(ConferenceOpen {
+            room,
+            rosters,
+            min_join,
+            wait_s,
+            confirm,
+            video,
+        }),
+    )
 }
 
 pub(super) fn meetings() -> Vec<Record> {
@@ -84,8 +94,15 @@ impl Bench {
 #[test]
 fn a_conference_is_done_when_enough_have_joined() {
     let mut site = launched("P-meet");
-    let EffectAction::Confer { conference, number, members, min_join, wait_s, confirm } =
-        site.sounded[0].action.clone()
+    let EffectAction::Confer {
+        conference,
+        number,
+        members,
+        min_join,
+        wait_s,
+        confirm,
+        video: false,
+    } = site.sounded[0].action.clone()
     else {
         panic!()
     };

@@ -22,8 +22,8 @@ pub(super) use key::Key;
 pub(super) use nearest::nearest;
 pub(super) use reader::{Fields, Reader, Value, is_word, same_place};
 pub(super) use scalars::{
-    ANNOUNCED, Choice, DIALLED, Decimal, Flag, Name, Normalized, OmitZero, OwnNumber, Parsed,
-    SHORT_TEXT, StandIn, TEXT, Whole, Words, choices, short,
+    ANNOUNCED, Choice, DIALLED, Decimal, Flag, Name, Normalized, OmitFalse, OmitZero, OwnNumber,
+    Parsed, SHORT_TEXT, StandIn, TEXT, Whole, Words, choices, short,
 };
 pub(super) use schema::Schema;
 pub(super) use table::{Inline, Table, prune, table, type_of};

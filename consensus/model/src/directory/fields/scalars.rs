@@ -165,6 +165,23 @@ impl Syntax<u32> for OmitZero {
     }
 }
 
+/// A flag that an export leaves out while it is off, so that older programs read the file.
+pub(crate) struct OmitFalse;
+
+impl Syntax<bool> for OmitFalse {
+    fn read(&self, read: &mut Reader, value: &Value<'_>, path: &str) -> Option<bool> {
+        Some(read.as_flag(value, path))
+    }
+
+    fn write(&self, value: &bool) -> Json {
+        if *value { json!(true) } else { Json::Null }
+    }
+
+    fn schema(&self) -> Schema {
+        Schema::of_type("boolean").with_default(false.into())
+    }
+}
+
 /// A number that may have decimals. It is exported as a text, which keeps it exact.
 pub(crate) struct Decimal;
 

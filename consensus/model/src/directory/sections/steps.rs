@@ -75,6 +75,8 @@ table! {
         wait_s: Or(Whole, CONFERENCE_JOIN_TIMEOUT_S) => "等待（秒）", "Wait (seconds)",
             hide_default(), shown_after("cameras"), rare();
         confirm: Optional(StandIn(Whole, 1)) => "入会按键", "Key to join", rare();
+        video: OrEmpty(OmitFalse) => "视频会商", "Video meeting",
+            help("呼叫的同时用短信发出各人的入会链接", "Each person is also texted a link to it");
     }
 }
 

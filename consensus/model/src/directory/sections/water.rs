@@ -123,6 +123,8 @@ section! {
         conference: Usual(List(Name)) => "会商名单", "Rosters of the conference",
             rosters();
         room: Usual(SHORT_TEXT) => "会商室", "Room", rare();
+        conference_video: OrEmpty(OmitFalse) => "开视频会商", "Make it a video meeting",
+            help("呼叫的同时用短信发出各人的入会链接", "Each person is also texted a link to it");
         watch: Usual(List(WATCHED)) => "设备告警", "Also raise alarms for";
         fault_after_s: Usual(Whole) => "故障多少秒后告警", "A fault is an alarm after (s)", rare();
     }

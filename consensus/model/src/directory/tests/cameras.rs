@@ -174,3 +174,37 @@ fn all_of_it_survives_an_export_and_waits_for_the_third_level() {
         assert!(keys.contains(&key), "{key} is not among {keys:?}");
     }
 }
+
+#[test]
+fn a_conference_without_pictures_is_stored_and_exported_as_at_the_first_level() {
+    let StepKind::ConferenceOpen(mut open) = demo().plans["P-37-core"].steps[2].kind.clone() else {
+        panic!()
+    };
+    (open.rosters, open.min_join, open.video) = (Vec::new(), 2, false);
+    open.room = "500".into();
+    let stored = postcard::to_allocvec(&open).unwrap();
+    assert_eq!(stored, [3, b'5', b'0', b'0', 0, 2, 60, 1, 1]);
+    open.video = true;
+    let stored = postcard::to_allocvec(&open).unwrap();
+    assert_eq!(postcard::from_bytes(&stored).ok(), Some(open));
+    assert!(!with(&meeting(false)).export("c").contains("video = false"));
+}
+
+fn meeting(video: bool) -> String {
+    let step = format!("room = '501'\nrosters = ['site.duty']\nmin_join = 1\nvideo = {video}");
+    let plan = plan(&step).replace("video.pull", "conference.open");
+    format!("{plan}[[escalation]]\nsite = 'HQ'\nconference_video = {video}\n")
+}
+
+#[test]
+fn a_video_meeting_survives_an_export_and_waits_for_the_third_level() {
+    let (plain, video) = (with(&meeting(false)), with(&meeting(true)));
+    assert_eq!(read(&video.export("c")).unwrap().diff(&video), []);
+    assert!(video.escalation_policy(&"HQ".parse().unwrap()).unwrap().conference_step().video);
+    let key = |change| ChangeSet { changes: vec![change] }.third_level_key();
+    let mut keys: Vec<_> = plain.diff(&video).into_iter().filter_map(key).collect();
+    keys.sort_unstable();
+    assert_eq!(keys, ["conference_video", "video"]);
+    assert_eq!(ChangeSet { changes: plain.diff(&video) }.level(), THIRD_LEVEL);
+    assert_eq!(ChangeSet { changes: video.diff(&plain) }.third_level_key(), None);
+}

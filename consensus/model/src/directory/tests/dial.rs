@@ -133,6 +133,7 @@ fn a_conference_rings_each_person_once_at_their_own_site() {
         min_join: 2,
         wait_s: 60,
         confirm: None,
+        video: false,
     };
     let both = meets(&["site.duty", "RC.dispatch", "R3.duty", "R3.village.heads"]);
     let attendees = demo.attendees(&both, &id("R3"));

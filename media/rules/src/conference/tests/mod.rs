@@ -4,6 +4,7 @@
 mod joining;
 mod random;
 mod ringing;
+mod seats;
 mod sites;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,7 @@
 use super::*;
 
 /// A root, two branches, and the links between.
-struct Net {
+pub(super) struct Net {
     sites: BTreeMap<SiteId, Bench>,
     links: BTreeSet<SiteId>,
 }
@@ -21,7 +21,7 @@ fn members() -> Vec<Invited> {
 }
 
 impl Net {
-    fn new() -> Self {
+    pub(super) fn new() -> Self {
         let branches: BTreeSet<SiteId> = BRANCHES.map(site).into();
         let mut sites = BTreeMap::new();
         for name in ["HQ", "R1", "R2"] {
@@ -37,11 +37,11 @@ impl Net {
         net
     }
 
-    fn at(&mut self, name: &str) -> &mut Bench {
+    pub(super) fn at(&mut self, name: &str) -> &mut Bench {
         self.sites.get_mut(name).unwrap()
     }
 
-    fn link(&mut self, branch: &str, up: bool) {
+    pub(super) fn link(&mut self, branch: &str, up: bool) {
         let (root, far) = (site("HQ"), site(branch));
         if up {
             self.links.insert(far.clone());
@@ -85,7 +85,7 @@ impl Net {
         any
     }
 
-    fn settle(&mut self) {
+    pub(super) fn settle(&mut self) {
         for _ in 0..20 {
             for _ in 0..20 {
                 if !self.deliver() {
@@ -97,7 +97,7 @@ impl Net {
     }
 
     /// Everybody who is rung answers.
-    fn all_answer(&mut self) {
+    pub(super) fn all_answer(&mut self) {
         for bench in self.sites.values_mut() {
             bench.place_all();
             let lines = bench.lines.iter().filter(|(_, line)| line.seat.is_none());
@@ -108,11 +108,11 @@ impl Net {
         self.settle();
     }
 
-    fn joined(&self) -> Vec<u32> {
+    pub(super) fn joined(&self) -> Vec<u32> {
         self.sites.values().map(|bench| bench.focus.joined()).collect()
     }
 
-    fn is_clean(&self) {
+    pub(super) fn is_clean(&self) {
         self.sites.values().for_each(Bench::is_clean);
     }
 }

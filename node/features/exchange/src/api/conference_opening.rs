@@ -15,11 +15,12 @@ use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_media::conference::{ConferenceError, Invited};
 use weir_model::directory::{Directory, StepKind, is_room};
+use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{ConferenceId, PersonId, SiteId};
 use weir_model::text;
 
 use super::conferences::invited;
-use crate::conferences::ManualConference;
+use crate::conferences::{ManualConference, VideoRequest, title};
 use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::dial_in::end_when_left;
@@ -37,11 +38,15 @@ pub struct OpenAsked {
     /// Three digits, 500 to 599. `None`: a free one.
     #[serde(default)]
     pub room: Option<String>,
-    /// People of the directory or numbers, 64 at most.
+    /// People of the directory, numbers, radios or talk groups of this site, 64 at most.
     pub members: Vec<String>,
     /// The key that whoever is rung joins with.
     #[serde(default)]
     pub confirm: Option<u8>,
+    /// Opens it as a video meeting, which its opener chairs and which may begin without members.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(default, with = "bool")]
+    pub video: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -61,11 +66,33 @@ pub(crate) async fn open(
     Json(asked): Json<OpenAsked>,
 ) -> Result<Json<Opened>, Problem> {
     let by = author(&api, &headers)?.person;
-    if asked.members.is_empty() {
-        return Err(member_count());
-    }
-    let (id, number) = convene(&api, by, asked, None).await?;
+    let (id, number) = match asked.video {
+        true => convene_meeting(&api, by, asked).await?,
+        false if asked.members.is_empty() => return Err(member_count()),
+        false => convene(&api, by, asked, None).await?,
+    };
     Ok(Json(Opened { id: id.to_string(), number }))
+}
+
+async fn convene_meeting(
+    api: &ExchangeApi,
+    by: Option<PersonId>,
+    asked: OpenAsked,
+) -> Result<(ConferenceId, String), Problem> {
+    if api.consensus.view().borrow().state.level() < THIRD_LEVEL {
+        return Err(Problem::not_upgraded(text!(
+            "旧程序不支持视频会商；请先执行 weir upgrade finish",
+            "older programs hold no video meetings; run weir upgrade finish first"
+        )));
+    }
+    let directory = api.directory();
+    let roster = read(api, &directory, &asked)?.members;
+    let host = by.as_ref().map(PersonId::as_str);
+    let (conference, room) = convene(api, by.clone(), asked, host).await?;
+    let (number, title) = (room.clone(), title(&directory, &room));
+    let request = |done| VideoRequest { conference, number, title, roster, by, run: None, done };
+    api.rooms.video.ask(request).await?;
+    Ok((conference, room))
 }
 
 /// The highest first. Rooms of plans are left out: a plan would ring its people into this one.
@@ -83,7 +110,7 @@ fn free_rooms(directory: &Directory, site: &SiteId) -> Vec<String> {
     numbers.filter(|number| directory.room_at(number).as_ref() == Some(site)).collect()
 }
 
-/// Returns its id and its number. `host`: the number that will dial in and chair it; otherwise the
+/// Returns its id and its number. `host`: the number or person that will chair it; otherwise the
 /// first member does.
 pub async fn convene(
     api: &ExchangeApi,

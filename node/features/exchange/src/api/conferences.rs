@@ -178,7 +178,8 @@ pub(crate) fn judged_at(
     Ok(own)
 }
 
-fn rank(directory: &Directory, who: Option<&PersonId>) -> u8 {
+/// The weight of a person's order when the halves of a cut have ordered different things.
+pub fn rank(directory: &Directory, who: Option<&PersonId>) -> u8 {
     let Some(person) = who.and_then(|who| directory.people.get(who)) else { return ADMIN_RANK };
     // The directory's best rank is its smallest number.
     ADMIN_RANK.saturating_sub(person.rank).saturating_sub(1)

@@ -28,10 +28,14 @@ pub async fn run(command: ConferenceCommand) -> Result<()> {
                 head(one) + &one.members.iter().map(line).collect::<String>()
             })
         }
-        C::Open { target, room, members, confirm } => {
+        C::Open { target, room, members, confirm, video } => {
             let client = Client::new(&target.socket, &target.asking);
-            let asked =
-                OpenAsked { room: Some(room).filter(|room| room != "free"), members, confirm };
+            let asked = OpenAsked {
+                room: Some(room).filter(|room| room != "free"),
+                members,
+                confirm,
+                video,
+            };
             let opened: Opened = client.post("/api/v1/conferences", &asked).await?;
             show(target.asking.output, &opened, |one| {
                 tr!(["{id} ", ("已召集", "opened"), " {number}"], id = one.id, number = one.number)

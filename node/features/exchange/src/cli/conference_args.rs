@@ -24,11 +24,14 @@ pub enum ConferenceCommand {
         /// Three digits, 500 to 599, or `free` / 会商室号，500 至 599；free 为任一空闲会商室
         room: String,
         /// Persons of the directory / 目录中的人员
-        #[arg(required = true)]
+        #[arg(required_unless_present = "video")]
         members: Vec<String>,
         /// The key that people press to join / 被叫者按此键加入
         #[arg(long)]
         confirm: Option<u8>,
+        /// Make it a video meeting, and text each person a link / 开视频会商，并用短信发出各人的链接
+        #[arg(long)]
+        video: bool,
     },
     /// Mute a person; without a name, everybody but the chair / 静音，不写人名则为主持人以外的所有人
     Mute {

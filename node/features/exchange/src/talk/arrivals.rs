@@ -69,7 +69,11 @@ pub(crate) fn radios(
     let arrivals = TalkArrivals { calls, outgoing };
     let wiring = TalkWiring { ports: ports.clone(), arrivals, view: view.clone() };
     let dialler = RadioDialler {
-        is_radio: Arc::new(move |number| view.current().has_radio(number)),
+        is_radio: Arc::new(move |number| {
+            let view = view.current();
+            // Only a conference calls a talk group.
+            view.has_radio(number) || view.directory.talk_group(number).is_some()
+        }),
         keyed_radio: Arc::new(keyed_radio),
         calls: to_calls,
         outgoing: to_outgoing,
@@ -173,9 +177,11 @@ impl Talk {
     async fn answer(self: Arc<Self>, call: RoomCall) {
         let (from, number) = (call.from.clone(), call.number.clone());
         let caller = self.view().has_radio(&number).then(|| RadioCaller::new(&self, &number));
+        let is_conference = self.view().directory.room_at(&from).is_some();
         let origin = match caller {
             Some(_) => MemberOrigin::Caller(number),
             None if number == TALK_CODE => MemberOrigin::Console,
+            None if is_conference => MemberOrigin::Conference(number),
             None => MemberOrigin::Dialled(number),
         };
         let ready = async {

@@ -27,6 +27,8 @@ pub enum MemberOrigin {
     Console,
     /// He has called this radio.
     Caller(String),
+    /// A conference has invited this group, and asks for its floor by voice.
+    Conference(String),
 }
 
 /// A group that a console listens to.
@@ -126,6 +128,11 @@ impl TalkRoster {
         let chosen = chosen.map_or(&[][..], Vec::as_slice);
         let mut names: Vec<&String> = match &one.origin {
             MemberOrigin::Caller(radio) => return vec![direct(radio)],
+            MemberOrigin::Conference(group) => {
+                let is_kept =
+                    groups.groups.contains_key(group) && !groups.is_removed(number, group);
+                return is_kept.then(|| direct(groups.effective(group))).into_iter().collect();
+            }
             MemberOrigin::Dialled(group) => [group].into_iter().filter(admits).collect(),
             MemberOrigin::Console => chosen.iter().map(|one| &one.number).filter(admits).collect(),
             MemberOrigin::Rung => Vec::new(),
@@ -216,7 +223,7 @@ impl Talk {
         // A radio has one call and a person one talk line; a gateway that calls again has
         // restarted.
         let is_replaced = |one: &ConnectedMember| match new.origin {
-            MemberOrigin::Caller(_) => false,
+            MemberOrigin::Caller(_) | MemberOrigin::Conference(_) => false,
             MemberOrigin::Console => one.origin == MemberOrigin::Console,
             MemberOrigin::Rung | MemberOrigin::Dialled(_) => view.has_radio(&new.number),
         };

@@ -127,10 +127,7 @@ impl UnitLine {
             units.set_talking(unit.id, false);
         }
         let newest = *self.newest.lock().await;
-        let view = self.phones.seen(&self.number);
-        for connection in [newest, view.coming, view.line].into_iter().flatten() {
-            self.phones.end(&self.number, connection).await;
-        }
+        self.phones.end_all(&self.number, newest).await;
     }
 
     async fn serve(&self, units: &UnitLines, unit: &FieldUnit) {
