@@ -3,7 +3,7 @@
 //! because what follows builds on it. Nobody waits, and a lock is held for a push
 //! or a swap only.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
 use std::io;
 use std::mem;
@@ -22,6 +22,7 @@ use super::offer::Opened;
 use super::pack::PackedFrame;
 use super::picture::PictureShared;
 use super::publisher::Publisher;
+use super::slot_viewer::SlotViewer;
 use super::stats::{ViewerCounters, add};
 
 /// Frames of all pictures that wait, and their bytes.
@@ -51,10 +52,16 @@ pub(crate) struct NewViewer {
     pub(crate) opened: Box<Opened>,
 }
 
+/// What each slot of a session is to show.
+pub(crate) type SlotPictures = Vec<Option<Arc<PictureShared>>>;
+
 #[derive(Default)]
 pub(crate) struct ViewerQueue {
     pub(crate) parcels: VecDeque<QueuedFrame>,
     pub(crate) newcomers: Vec<NewViewer>,
+    pub(crate) slot_viewers: Vec<(ViewerId, SlotViewer)>,
+    /// The last word for each.
+    pub(crate) switches: BTreeMap<ViewerId, SlotPictures>,
     pub(crate) publishers: Vec<(ViewerId, Publisher)>,
     pub(crate) ended: Vec<ViewerId>,
 }
@@ -112,9 +119,13 @@ impl ViewerCommandQueue {
             return false;
         }
         pending.bytes += bytes;
+        // The first of those that wait has rung.
+        let is_first = pending.commands.parcels.is_empty();
         pending.commands.parcels.push_back(parcel);
         drop(pending);
-        self.ring();
+        if is_first {
+            self.ring();
+        }
         true
     }
 
@@ -131,19 +142,37 @@ impl ViewerCommandQueue {
     }
 
     pub(crate) fn admit(&self, newcomer: NewViewer) -> Result<(), OfferError> {
+        self.enter(newcomer.id, |commands| commands.newcomers.push(newcomer))
+    }
+
+    /// All its slots take one viewer's place.
+    pub(crate) fn admit_slots(&self, id: ViewerId, viewer: SlotViewer) -> Result<(), OfferError> {
+        self.enter(id, |commands| commands.slot_viewers.push((id, viewer)))
+    }
+
+    fn enter(&self, id: ViewerId, tell: impl FnOnce(&mut ViewerQueue)) -> Result<(), OfferError> {
         self.has_room()?;
         let mut pending = self.pending();
         // Others may have come between the question and this.
-        if pending.present.len() >= self.viewers_max || !pending.present.insert(newcomer.id) {
+        if pending.present.len() >= self.viewers_max || !pending.present.insert(id) {
             return Err(OfferError::Full(self.viewers_max));
         }
-        pending.commands.newcomers.push(newcomer);
+        tell(&mut pending.commands);
         drop(pending);
         self.ring();
         Ok(())
     }
 
-    /// Each camera has one at most and probes are counted, so this needs no bound of its own.
+    pub(crate) fn switch(&self, id: ViewerId, pictures: SlotPictures) {
+        let mut pending = self.pending();
+        if pending.present.contains(&id) {
+            pending.commands.switches.insert(id, pictures);
+            drop(pending);
+            self.ring();
+        }
+    }
+
+    /// Each source has one at most and probes are counted, so this needs no bound of its own.
     pub(crate) fn publish(&self, id: ViewerId, publisher: Publisher) -> Result<(), OfferError> {
         let mut pending = self.pending();
         if pending.stopped {

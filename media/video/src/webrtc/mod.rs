@@ -2,15 +2,22 @@
 //! every viewer's session and the one UDP port that all of them use; an access unit
 //! is packetized once, however many watch. Sources come and go without a viewer
 //! noticing more than a still picture. It decodes nothing, and hands on unread what
-//! publishers push by WHIP. The HTTP routes are not here, nor who may watch.
+//! publishers push by WHIP. A seat of a meeting has one session with several slots,
+//! whose pictures change. The HTTP routes are not here, nor who may watch.
 
+mod bandwidth;
 mod commands;
 pub mod demultiplexer;
 pub mod offer;
+mod offer_error;
 mod pack;
 mod picture;
 mod publisher;
 pub mod session;
+mod slot;
+mod slot_session;
+mod slot_viewer;
+mod slot_worker;
 mod stage;
 pub mod stats;
 #[cfg(test)]
@@ -22,7 +29,7 @@ use std::collections::BTreeMap;
 
 use std::net::{IpAddr, SocketAddr};
 
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
@@ -34,12 +41,13 @@ use weir_media_host::random::random_u64;
 use weir_media_host::thread;
 
 pub use picture::LivePicture;
+pub use slot_session::SlotSession;
 pub use stats::ViewerStats;
 
 use commands::{NewViewer, ViewerCommandQueue};
 use offer::{AnswerTerms, OfferedMedia, Opened};
 use picture::PictureShared;
-use publisher::Publisher;
+use publisher::{Publisher, PushedInto, WantsKey};
 use session::WebrtcSocket;
 use stats::add;
 use worker::ViewerWorker;
@@ -50,7 +58,7 @@ pub use commands::{ViewerId, ViewerLimits};
 pub use offer::OfferError;
 use weir_model::text;
 
-use crate::camera::Pusher;
+use crate::camera::{LayerPusher, Pusher};
 
 const NAME_MAX: usize = 128;
 /// Offers that are answered at once, and how long one waits for its turn.
@@ -288,16 +296,63 @@ impl Viewers {
     /// # Errors
     /// What is wrong with the offer.
     pub async fn publish(&self, pusher: Pusher, sdp: String) -> Result<ViewerAnswer, OfferError> {
-        let opened = self.answer(OfferedMedia::Push, sdp).await?;
-        let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
         let (into, packets) = mpsc::channel(PUSHED_PACKETS_MAX);
-        let (queue, wants_key) = (self.shared.queue.clone(), Arc::<AtomicBool>::default());
-        queue.publish(id, Publisher::new(opened, into, wants_key.clone()))?;
+        let (answer, wants_key) =
+            self.open_publisher(OfferedMedia::Push, sdp, PushedInto::Stream(into)).await?;
+        let (id, queue) = (answer.id, self.shared.queue.clone());
+        self.shared.tasks.spawn(async move {
+            pusher.run(publisher::source_format(), packets, &wants_key[0]).await;
+            queue.end_publisher(id);
+        });
+        Ok(answer)
+    }
+
+    /// Answers a seat of a meeting that pushes its camera or its screen, in one layer or two.
+    ///
+    /// # Errors
+    /// What is wrong with the offer.
+    pub async fn publish_layers(
+        &self,
+        pusher: LayerPusher,
+        sdp: String,
+    ) -> Result<ViewerAnswer, OfferError> {
+        let (into, packets) = mpsc::channel(PUSHED_PACKETS_MAX);
+        let (answer, wants_key) =
+            self.open_publisher(OfferedMedia::Layers, sdp, PushedInto::Layers(into)).await?;
+        let (id, queue) = (answer.id, self.shared.queue.clone());
         self.shared.tasks.spawn(async move {
             pusher.run(publisher::source_format(), packets, &wants_key).await;
             queue.end_publisher(id);
         });
-        Ok(ViewerAnswer { id, sdp })
+        Ok(answer)
+    }
+
+    async fn open_publisher(
+        &self,
+        what: OfferedMedia,
+        sdp: String,
+        into: PushedInto,
+    ) -> Result<(ViewerAnswer, WantsKey), OfferError> {
+        let opened = self.answer(what, sdp).await?;
+        let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
+        let wants_key = WantsKey::default();
+        self.shared.queue.publish(id, Publisher::new(opened, into, wants_key.clone()))?;
+        Ok((ViewerAnswer { id, sdp }, wants_key))
+    }
+
+    /// Answers a seat of a meeting that wants a slot on each of its lines of video. They show
+    /// nothing at first. Returns the session and the answer.
+    ///
+    /// # Errors
+    /// What is wrong with the offer, or why nobody else can watch now.
+    pub async fn open_slots(&self, sdp: String) -> Result<(SlotSession, String), OfferError> {
+        let (queue, refused) = (&self.shared.queue, |error| self.refused(error));
+        queue.has_room().map_err(refused)?;
+        let opened = self.answer(OfferedMedia::Slots, sdp).await.map_err(refused)?;
+        let answer = opened.answer.clone();
+        let session = SlotSession::open(queue.clone(), opened).map_err(refused)?;
+        add(&queue.counters.answered, 1);
+        Ok((session, answer))
     }
 
     /// Answers a browser that only wants to learn whether it can connect. It offers sound both
@@ -307,16 +362,16 @@ impl Viewers {
     /// What is wrong with the offer, or that too many are trying.
     pub async fn probe(&self, sdp: String) -> Result<ViewerAnswer, OfferError> {
         self.count_probe()?;
-        let opened = self.answer(OfferedMedia::Voice, sdp).await?;
-        let (id, sdp) = (ViewerId(random_u64()), opened.answer.clone());
-        let ((into, mut packets), queue) = (mpsc::channel(1), self.shared.queue.clone());
-        queue.publish(id, Publisher::new(opened, into, Arc::default()))?;
+        let (into, mut packets) = mpsc::channel(1);
+        let (answer, _) =
+            self.open_publisher(OfferedMedia::Voice, sdp, PushedInto::Stream(into)).await?;
+        let (id, queue) = (answer.id, self.shared.queue.clone());
         self.shared.tasks.spawn(async move {
             let until_it_leaves = async { while packets.recv().await.is_some() {} };
             let _stayed = timeout(PROBE_LIFETIME, until_it_leaves).await;
             queue.end_publisher(id);
         });
-        Ok(ViewerAnswer { id, sdp })
+        Ok(answer)
     }
 
     fn count_probe(&self) -> Result<(), OfferError> {

@@ -1,6 +1,7 @@
 //! A browser's offer and our answer. A viewer (WHEP, draft-ietf-wish-whep §4) gets one line of
 //! video, which must have H.264 and may have H.265, and one of sound if it offers Opus. A publisher
-//! (WHIP, RFC 9725) sends the same, or else VP8. A telephone has one line of Opus both ways.
+//! (WHIP, RFC 9725) sends the same, or else VP8. A telephone has one line of Opus both ways. A seat
+//! of a meeting receives on several lines of VP8 and H.264, and sends one in layers, VP8 if it can.
 //! Everything else in an offer is turned down in the answer; an offer without that
 //! one line is refused in words. Candidates in offers are not looked at: we only
 //! answer who proves by STUN that it is there, so that nobody else is ever sent to.
@@ -17,8 +18,9 @@ use str0m::media::{Direction, Frequency, MediaKind, Mid, Pt};
 use str0m::rtp::{Extension, ExtensionMap};
 use str0m::{Candidate, Rtc};
 use weir_media_rules::video::UnitCodec;
-use weir_model::text;
 
+use super::bandwidth::SAMPLE_INTERVAL;
+pub use super::offer_error::OfferError;
 use crate::rendition::{SoundAbility, ViewerAbilities};
 
 /// Longest offer; a browser's with every codec there is has some 10 kB.
@@ -53,6 +55,10 @@ pub enum OfferedMedia {
     Voice,
     /// It sends pictures.
     Push,
+    /// It looks at several pictures, each on a line of its own.
+    Slots,
+    /// It sends one picture in up to two layers, without sound.
+    Layers,
 }
 
 /// What every answer says of us.
@@ -92,7 +98,13 @@ impl Opened {
             (true, false) => SoundAbility::Opus,
             (true, true) => SoundAbility::OpusAndG711,
         };
-        ViewerAbilities { is_small: false, plays_h265: has(UnitCodec::H265), sound }
+        let (plays_h265, plays_vp8) = (has(UnitCodec::H265), has(UnitCodec::Vp8));
+        ViewerAbilities { is_small: false, plays_h265, plays_vp8, sound }
+    }
+
+    /// The formats of each line that was taken.
+    pub(super) fn lines(&self) -> impl Iterator<Item = &[AgreedFormat]> {
+        self.formats.chunk_by(|one, next| one.mid == next.mid)
     }
 }
 
@@ -100,28 +112,49 @@ impl OfferedMedia {
     /// How often it is told how the way is: of a call somebody wants to know.
     fn measures(self) -> Option<Duration> {
         match self {
-            Self::Pictures | Self::Push => None,
+            Self::Pictures | Self::Push | Self::Layers => None,
+            Self::Slots => Some(SAMPLE_INTERVAL),
             Self::Voice => Some(STATS_INTERVAL),
         }
     }
 
     fn kind(self) -> MediaKind {
-        match self {
-            Self::Pictures | Self::Push => MediaKind::Video,
-            Self::Voice => MediaKind::Audio,
-        }
+        if self == Self::Voice { MediaKind::Audio } else { MediaKind::Video }
+    }
+
+    fn is_watching(self) -> bool {
+        matches!(self, Self::Pictures | Self::Slots)
+    }
+
+    fn is_pushing(self) -> bool {
+        matches!(self, Self::Push | Self::Layers)
     }
 
     /// Whether a line with this codec is of use.
     fn is_enough(self, codec: UnitCodec) -> bool {
-        self == Self::Push || matches!(codec, UnitCodec::H264 | UnitCodec::Opus)
+        self != Self::Pictures || matches!(codec, UnitCodec::H264 | UnitCodec::Opus)
     }
 
     fn codecs(self) -> CodecConfig {
         let mut codecs = match self {
             Self::Voice => return CodecConfig::new_from_payload_params(vec![opus()]),
             Self::Pictures => {
-                CodecConfig::new_from_payload_params([&pictures()[..], &[opus()]].concat())
+                let mut codecs = h264();
+                // Main profile and tier, level 6.
+                let (pt, rtx) = (Pt::new_with_value(PT_H265), Pt::new_with_value(PT_H265_RTX));
+                codecs.add_h265(pt, Some(rtx), 1, 0, 180);
+                CodecConfig::new_from_payload_params([watched(&codecs), vec![opus()]].concat())
+            }
+            Self::Slots => {
+                let mut codecs = h264();
+                codecs.enable_vp8(true);
+                return CodecConfig::new_from_payload_params(watched(&codecs));
+            }
+            // Every browser plays VP8, so nothing needs converting.
+            Self::Layers => {
+                let mut codecs = CodecConfig::empty();
+                codecs.enable_vp8(true);
+                return codecs;
             }
             // With estimates of bandwidth, by which a browser sets its encoder.
             Self::Push => {
@@ -139,8 +172,8 @@ impl OfferedMedia {
 
     fn fits(self, direction: Direction) -> bool {
         match self {
-            Self::Pictures => direction.is_sending(),
-            Self::Push => direction.is_receiving(),
+            Self::Pictures | Self::Slots => direction.is_sending(),
+            Self::Push | Self::Layers => direction.is_receiving(),
             Self::Voice => direction == Direction::SendRecv,
         }
     }
@@ -149,8 +182,9 @@ impl OfferedMedia {
     fn missing(self, requested: bool) -> OfferError {
         match (self, requested) {
             (Self::Pictures, true) => OfferError::NoH264,
-            (Self::Pictures, false) => OfferError::NoVideo,
-            (Self::Push, _) => OfferError::NothingPushed,
+            (Self::Slots, true) => OfferError::NoSlotCodec,
+            (Self::Pictures | Self::Slots, false) => OfferError::NoVideo,
+            (Self::Push | Self::Layers, _) => OfferError::NothingPushed,
             (Self::Voice, true) => OfferError::NoOpus,
             (Self::Voice, false) => OfferError::NoAudio,
         }
@@ -170,7 +204,7 @@ fn opus() -> PayloadParams {
     params
 }
 
-fn pictures() -> Vec<PayloadParams> {
+fn h264() -> CodecConfig {
     let format = FormatParams {
         level_asymmetry_allowed: Some(true),
         packetization_mode: Some(1),
@@ -180,10 +214,11 @@ fn pictures() -> Vec<PayloadParams> {
     let (codec, clock_rate) = (Codec::H264, Frequency::NINETY_KHZ);
     let spec = CodecSpec { codec, clock_rate, channels: None, format };
     let (pt, rtx) = (Pt::new_with_value(PT_H264), Pt::new_with_value(PT_RTX));
-    let mut codecs =
-        CodecConfig::new_from_payload_params(vec![PayloadParams::new(pt, Some(rtx), spec)]);
-    // Main profile and tier, level 6.
-    codecs.add_h265(Pt::new_with_value(PT_H265), Some(Pt::new_with_value(PT_H265_RTX)), 1, 0, 180);
+    CodecConfig::new_from_payload_params(vec![PayloadParams::new(pt, Some(rtx), spec)])
+}
+
+/// With the feedback that is taken from a viewer.
+fn watched(codecs: &CodecConfig) -> Vec<PayloadParams> {
     let mut all = codecs.params().to_vec();
     for params in &mut all {
         params.set_fb_nack(true);
@@ -203,8 +238,8 @@ fn tidied(offer: &str, what: OfferedMedia) -> String {
         let line = match line.trim_end() {
             // No such line has a form that matters here.
             line if line.starts_with("a=candidate:") => continue,
-            "a=sendrecv" if what == OfferedMedia::Pictures => "a=recvonly",
-            "a=sendrecv" if what == OfferedMedia::Push => "a=sendonly",
+            "a=sendrecv" if what.is_watching() => "a=recvonly",
+            "a=sendrecv" if what.is_pushing() => "a=sendonly",
             line => line,
         };
         tidy.push_str(line);
@@ -273,14 +308,14 @@ fn unit_codec(codec: Codec) -> Option<UnitCodec> {
     }
 }
 
-/// The codecs of the first line of that kind that fits.
+/// The codecs of the first line of that kind that fits; for slots, of every such line.
 fn chosen(
     rtc: &mut Rtc,
     answer: &str,
     what: OfferedMedia,
     kind: MediaKind,
 ) -> Result<Vec<AgreedFormat>, OfferError> {
-    let mut requested = false;
+    let (mut requested, mut taken) = (false, Vec::new());
     for mid in mids(answer).map(Mid::from) {
         let Some(media) = rtc.media(mid) else { continue };
         if media.kind() != kind || !what.fits(media.direction()) {
@@ -295,16 +330,19 @@ fn chosen(
         };
         let formats: Vec<_> = rtc.codec_config().params().iter().filter_map(agreed).collect();
         // A line that wants several layers has no plain stream.
-        let plain =
-            what == OfferedMedia::Push || rtc.direct_api().stream_tx_by_mid(mid, None).is_some();
+        let plain = what.is_pushing() || rtc.direct_api().stream_tx_by_mid(mid, None).is_some();
         if plain && formats.iter().any(|format| what.is_enough(format.codec)) {
-            return Ok(formats);
+            taken.extend(formats);
+            if what != OfferedMedia::Slots {
+                break;
+            }
         }
     }
-    Err(what.missing(requested))
+    if taken.is_empty() { Err(what.missing(requested)) } else { Ok(taken) }
 }
 
-/// A browser sends the first codec of the answer, so VP8 is named only where nothing else is left.
+/// A browser sends the first codec of the answer, so our second choice is named only where nothing
+/// else is left.
 pub fn answer(
     terms: &AnswerTerms,
     what: OfferedMedia,
@@ -314,6 +352,7 @@ pub fn answer(
     match answer_with(terms, what, what.codecs(), offer, now) {
         Err(OfferError::NothingPushed) => {
             let mut codecs = what.codecs();
+            codecs.enable_h264(true);
             codecs.enable_vp8(true);
             answer_with(terms, what, codecs, offer, now)
         }
@@ -345,7 +384,7 @@ fn answer_with(
         .set_send_buffer_video(RESEND_PACKETS_MAX)
         .set_stats_interval(what.measures())
         .clear_extension_map();
-    if what == OfferedMedia::Push {
+    if what.is_pushing() {
         // Without the extension for orientation, a mobile turns its picture upright by itself.
         let usual = ExtensionMap::standard();
         for (id, extension) in usual.iter().filter(|one| *one.1 != Extension::VideoOrientation) {
@@ -365,7 +404,7 @@ fn answer_with(
     let answer = answer.to_sdp_string();
     let mut formats = chosen(&mut rtc, &answer, what, what.kind())?;
     let AgreedFormat { mid, pt, .. } = *formats.first().ok_or_else(|| what.missing(true))?;
-    if what != OfferedMedia::Voice {
+    if matches!(what, OfferedMedia::Pictures | OfferedMedia::Push) {
         formats.extend(chosen(&mut rtc, &answer, what, MediaKind::Audio).unwrap_or_default());
     }
     let is_taken = |mid: &&str| formats.iter().any(|format| format.mid == Mid::from(*mid));
@@ -373,73 +412,4 @@ fn answer_with(
     let answer = answer.ok_or_else(|| broken(&"lines without a=mid"))?;
     let ufrag = rtc.direct_api().local_ice_credentials().ufrag;
     Ok(Opened { rtc, mid, pt, formats, ufrag, answer })
-}
-
-#[derive(Debug, thiserror::Error)]
-pub enum OfferError {
-    #[error("{}", text!(
-        "没有画面 {what}，请刷新页面",
-        "there is no picture {what}; load the page again",
-        what = .0
-    ))]
-    NoPicture(String),
-    #[error("{}", text!(
-        "会话描述过长，请换用其他浏览器",
-        "the offer is longer than 64 kB; use another browser"
-    ))]
-    TooLong,
-    #[error("{}", text!(
-        [
-            (
-                "无法读懂浏览器的会话描述，请刷新页面",
-                "the browser's offer cannot be read; load the page again"
-            ),
-            ": {what}"
-        ],
-        what = .0
-    ))]
-    Broken(String),
-    #[error("{}", text!(
-        "会话描述不接收视频，请刷新页面",
-        "the offer does not ask for video (a=recvonly); load the page again"
-    ))]
-    NoVideo,
-    #[error("{}", text!(
-        "此客户端的 WebRTC 没有 H.264；请用 /api/v1/cameras/live.mp4 观看",
-        "this client's WebRTC has no H.264 (42e01f, packetization-mode=1); watch by \
-         /api/v1/cameras/live.mp4 instead"
-    ))]
-    NoH264,
-    #[error("{}", text!(
-        "推流的会话描述中没有 H.264、H.265 或 VP8 视频；请在设备上改用其中一种编码",
-        "the offer sends no video in H.264, H.265 or VP8; set the device to one of them"
-    ))]
-    NothingPushed,
-    #[error("{}", text!(
-        "会话描述不含双向语音，请允许使用麦克风后刷新页面",
-        "the offer has no sound both ways (a=sendrecv); allow the microphone, then load the page \
-         again"
-    ))]
-    NoAudio,
-    #[error("{}", text!(
-        "浏览器不支持 Opus 语音，请换用 Chrome、Edge、Firefox 或 Safari",
-        "the browser offers no Opus; use Chrome, Edge, Firefox or Safari"
-    ))]
-    NoOpus,
-    #[error("{}", text!(
-        "观看人数已达上限（{number}），请稍后再试",
-        "as many viewers as this node serves ({number}) are watching; try again later",
-        number = .0
-    ))]
-    Full(usize),
-    #[error("{}", text!(
-        "节点正忙，请稍后再试",
-        "too many are beginning to watch; try again in a moment"
-    ))]
-    Busy,
-    #[error("{}", text!(
-        "视频服务已停止，请检查节点是否正在关闭",
-        "viewers are not served any more; see whether the node is shutting down"
-    ))]
-    Stopped,
 }

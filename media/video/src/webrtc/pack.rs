@@ -1,6 +1,6 @@
-//! Units as RTP payloads: H.264 by RFC 6184 in packetization mode 1, H.265 by RFC 7798, sound as it
-//! is. A key frame never goes without its parameter sets; without having seen any it is refused,
-//! because no browser could show it.
+//! Units as RTP payloads: H.264 by RFC 6184 in packetization mode 1, H.265 by RFC 7798, VP8 by
+//! RFC 7741, sound as it is. A key frame never goes without its parameter sets; without having seen
+//! any it is refused, because no browser could show it.
 
 use std::sync::Arc;
 
@@ -19,6 +19,8 @@ const SET_BYTES_MAX: usize = 1_000;
 const STAP_A: u8 = 24;
 const FU_A: u8 = 28;
 const H265_FU: u8 = 49;
+/// The descriptor of a payload that begins a frame of VP8.
+const VP8_START: u8 = 0x10;
 
 /// One access unit or packet of sound, ready to be sent to everybody.
 #[derive(Debug, PartialEq, Eq)]
@@ -33,7 +35,7 @@ pub(crate) struct PackedFrame {
 
 impl PackedFrame {
     pub(crate) fn is_sound(&self) -> bool {
-        !matches!(self.codec, UnitCodec::H264 | UnitCodec::H265)
+        !matches!(self.codec, UnitCodec::H264 | UnitCodec::H265 | UnitCodec::Vp8)
     }
 }
 
@@ -54,6 +56,8 @@ pub(crate) struct Packer {
     vps: Vec<Vec<u8>>,
     sps: Vec<Vec<u8>>,
     pps: Vec<Vec<u8>>,
+    /// The codec of the last frame.
+    pub(crate) codec: Option<UnitCodec>,
 }
 
 fn remember(sets: &mut Vec<Vec<u8>>, found: &[&[u8]], codec: UnitCodec, wanted: NalRole) {
@@ -101,13 +105,28 @@ fn put(codec: UnitCodec, nal: &[u8], into: &mut Vec<Arc<[u8]>>) {
     }
 }
 
+/// Without picture ids, browsers order frames by their sequence numbers. So the same payloads serve
+/// every slot, whatever it showed before.
+fn vp8(frame: &[u8]) -> Result<Vec<Arc<[u8]>>, UnshowableUnit> {
+    let pieces = frame.len().div_ceil(PAYLOAD_MAX - 1).max(1);
+    if pieces > PACKETS_MAX {
+        return Err(UnshowableUnit::TooLong);
+    }
+    let descriptors = std::iter::once(VP8_START).chain(std::iter::repeat(0));
+    let pieces = descriptors.zip(frame.chunks(frame.len().div_ceil(pieces).max(1)));
+    Ok(pieces.map(|(descriptor, piece)| [&[descriptor][..], piece].concat().into()).collect())
+}
+
 impl Packer {
     pub(crate) fn pack(&mut self, unit: &VideoUnit) -> Result<PackedFrame, UnshowableUnit> {
         let payloads = match unit.kind {
             UnitKind::Still => return Err(UnshowableUnit::Still),
             UnitKind::Sound if unit.bytes.len() > PAYLOAD_MAX => Vec::new(),
             UnitKind::Sound => vec![unit.bytes.as_slice().into()],
-            UnitKind::Key | UnitKind::Delta => self.picture(unit)?,
+            UnitKind::Key | UnitKind::Delta => {
+                self.codec = Some(unit.codec);
+                if unit.codec == UnitCodec::Vp8 { vp8(&unit.bytes)? } else { self.picture(unit)? }
+            }
         };
         if payloads.is_empty() {
             return Err(UnshowableUnit::Empty);

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use tokio::sync::watch;
-use weir_media_rules::video::VideoUnit;
+use weir_media_rules::video::{UnitCodec, VideoUnit};
 
 use super::commands::{QueuedFrame, ViewerCommandQueue};
 use super::pack::{Packer, UnshowableUnit};
@@ -110,7 +110,12 @@ impl LivePicture {
         self.shared.wants_key.subscribe()
     }
 
-    /// How many are connected and watch.
+    /// The codec of the last frame that was pushed.
+    pub fn codec(&self) -> Option<UnitCodec> {
+        self.shared.packer.lock().unwrap_or_else(PoisonError::into_inner).codec
+    }
+
+    /// How many are connected and watch, and how many slots show it.
     pub fn viewers(&self) -> u32 {
         self.shared.viewers.load(Ordering::Relaxed)
     }

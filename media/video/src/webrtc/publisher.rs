@@ -1,19 +1,30 @@
 //! A browser or an encoder that pushes by WHIP (RFC 9725). Its packets are decrypted here and
-//! handed on unread. Of several layers only the first to come is taken.
+//! handed on unread. A camera has one stream, the first to come; a seat of a meeting may have a
+//! large and a small layer (RFC 8853).
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use str0m::Input;
 use str0m::media::KeyframeRequestKind;
-use str0m::rtp::{RtpPacket, Ssrc};
+use str0m::rtp::{RtpHeader, RtpPacket, Ssrc};
 use tokio::sync::mpsc;
 use weir_media_rules::camera::{RtpCodec, RtpTrack, SourceFormat};
 use weir_media_rules::video::UnitCodec;
 
 use super::offer::{AgreedFormat, Opened};
 use super::session::{SessionEvents, WebrtcSession, WebrtcSocket};
+use super::stage::KEY_FRAME_REQUEST_INTERVAL;
 use crate::camera::PushedPacket;
+
+/// The RTP stream id (RFC 8852) of the small layer. Any other, or none, is the large layer's.
+const SMALL_RID: &str = "s";
+const LARGE: usize = 0;
+const SMALL: usize = 1;
+/// A seat may switch all its layers off, so only its session tells whether it is still there. A
+/// mobile network may stall for seconds.
+const SILENCE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Every codec that may be agreed on, in the order of the tracks.
 const TRACKS: [(UnitCodec, RtpCodec, u32); 6] = [
@@ -30,25 +41,43 @@ pub(super) fn source_format() -> SourceFormat {
     SourceFormat::Rtp { tracks: tracks.into(), is_ordered: false }
 }
 
+/// Where a publisher's packets go.
+pub(super) enum PushedInto {
+    Stream(mpsc::Sender<PushedPacket>),
+    /// With each, whether it is the small layer's.
+    Layers(mpsc::Sender<(bool, PushedPacket)>),
+}
+
+/// Set for a key frame of the large layer or the only stream, and for one of the small layer.
+pub(super) type WantsKey = Arc<[AtomicBool; 2]>;
+
+#[derive(Default)]
+struct PushedLayer {
+    ssrc: Option<Ssrc>,
+    key_requested_at: Option<Instant>,
+}
+
 pub(crate) struct Publisher {
     pub(crate) session: WebrtcSession,
     formats: Vec<AgreedFormat>,
-    packets: mpsc::Sender<PushedPacket>,
-    wants_key: Arc<AtomicBool>,
-    picture: Option<Ssrc>,
+    into: PushedInto,
+    wants_key: WantsKey,
+    layers: [PushedLayer; 2],
 }
 
 impl Publisher {
-    pub(super) fn new(
-        opened: Opened,
-        packets: mpsc::Sender<PushedPacket>,
-        wants_key: Arc<AtomicBool>,
-    ) -> Self {
+    pub(super) fn new(opened: Opened, into: PushedInto, wants_key: WantsKey) -> Self {
         let session = WebrtcSession::new(opened.rtc, opened.ufrag, Instant::now());
-        Self { session, formats: opened.formats, packets, wants_key, picture: None }
+        Self { session, formats: opened.formats, into, wants_key, layers: Default::default() }
     }
 
-    /// Hands on what came, and asks for a key frame if one is wanted. Returns whether it goes on.
+    /// A camera's silence is noticed where its packets go.
+    pub(super) fn has_expired(&self, now: Instant) -> bool {
+        matches!(self.into, PushedInto::Layers(_))
+            && self.session.expired(now, SILENCE_TIMEOUT, SILENCE_TIMEOUT)
+    }
+
+    /// Hands on what came, and asks for key frames that are wanted. Returns whether it goes on.
     pub(super) fn heed(
         &mut self,
         now: Instant,
@@ -56,16 +85,39 @@ impl Publisher {
         events: &SessionEvents,
     ) -> bool {
         events.rtp.iter().for_each(|packet| self.hand_on(packet));
-        if let Some(ssrc) = self.picture.filter(|_| self.wants_key.swap(false, Ordering::Relaxed)) {
+        for layer in [LARGE, SMALL] {
+            let Some(ssrc) = self.take_key_request(now, layer) else { continue };
             let later = self.session.run(now, wire, |rtc| {
                 if let Some(stream) = rtc.direct_api().stream_rx(&ssrc) {
                     stream.request_keyframe(KeyframeRequestKind::Pli);
                 }
-                Ok(())
+                rtc.handle_input(Input::Timeout(now))
             });
             later.rtp.iter().for_each(|packet| self.hand_on(packet));
         }
         !events.failed && !events.left
+    }
+
+    /// The stream to ask now. A wish that comes too soon after the last stays for later.
+    fn take_key_request(&mut self, now: Instant, index: usize) -> Option<Ssrc> {
+        let (layer, wanted) = (self.layers.get_mut(index)?, self.wants_key.get(index)?);
+        let may_ask =
+            layer.key_requested_at.is_none_or(|at| now >= at + KEY_FRAME_REQUEST_INTERVAL);
+        let ssrc = layer.ssrc.filter(|_| may_ask && wanted.swap(false, Ordering::Relaxed))?;
+        layer.key_requested_at = Some(now);
+        Some(ssrc)
+    }
+
+    /// A browser names the layer in its first packets only. `None`: it is one layer too many.
+    fn layer_of(&mut self, header: &RtpHeader) -> Option<usize> {
+        let known = self.layers.iter().position(|layer| layer.ssrc == Some(header.ssrc));
+        known.or_else(|| {
+            let is_small = matches!(self.into, PushedInto::Layers(_))
+                && header.ext_vals.rid.is_some_and(|rid| &*rid == SMALL_RID);
+            let index = if is_small { SMALL } else { LARGE };
+            let layer = self.layers.get_mut(index)?;
+            (*layer.ssrc.get_or_insert(header.ssrc) == header.ssrc).then_some(index)
+        })
     }
 
     fn hand_on(&mut self, packet: &RtpPacket) {
@@ -74,15 +126,18 @@ impl Publisher {
         let mut tracks = (0..).zip(TRACKS);
         let found = format.and_then(|format| tracks.find(|(_, track)| track.0 == format.codec));
         let Some((track, (_, codec, _))) = found else { return };
-        if codec.has_pictures() && *self.picture.get_or_insert(header.ssrc) != header.ssrc {
-            return;
-        }
-        let mut bytes = vec![0x80, u8::from(header.marker) << 7];
+        let layer = if codec.has_pictures() { self.layer_of(header) } else { Some(LARGE) };
+        let Some(layer) = layer else { return };
+        let mut bytes = Vec::with_capacity(12 + packet.payload.len());
+        bytes.extend([0x80, u8::from(header.marker) << 7]);
         bytes.extend((*packet.seq_no as u16).to_be_bytes());
         bytes.extend(header.timestamp.to_be_bytes());
         bytes.extend([0; 4]);
         bytes.extend_from_slice(&packet.payload);
         // A packet that finds the queue full is missed by its number, like any lost one.
-        let _ = self.packets.try_send((track, bytes));
+        let _is_queued = match &self.into {
+            PushedInto::Stream(into) => into.try_send((track, bytes)).is_ok(),
+            PushedInto::Layers(into) => into.try_send((layer == SMALL, (track, bytes))).is_ok(),
+        };
     }
 }

@@ -7,8 +7,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use str0m::media::Mid;
 use str0m::net::{Protocol, Receive};
 use str0m::rtp::RtpPacket;
+use str0m::stats::MediaEgressStats;
 use str0m::{Event, Input, Output, Rtc, RtcError};
 
 use super::stats::{Traffic, add};
@@ -56,7 +58,8 @@ impl WebrtcSocket {
 #[derive(Debug, Default)]
 pub struct SessionEvents {
     pub connected: bool,
-    pub(crate) wants_key: bool,
+    /// The lines on which the browser wants a key frame.
+    pub(crate) key_requests: Vec<Mid>,
     /// The browser has left.
     pub left: bool,
     /// The session broke.
@@ -65,6 +68,8 @@ pub struct SessionEvents {
     pub rtp: Vec<RtpPacket>,
     /// What was measured of the way, where that is asked for.
     pub measured: PathQuality,
+    /// The same for each line on which something was sent.
+    pub(crate) sent: Vec<MediaEgressStats>,
     /// Where more than STUN was sent.
     towards: Option<SocketAddr>,
     /// The datagrams of DTLS that were sent.
@@ -153,13 +158,20 @@ fn settle(
                     events.flight.push(datagram.contents.to_vec());
                 }
                 wire.send(&datagram.contents, datagram.destination);
+                // The library sends on the next line only after it was told the time again.
+                again = true;
             }
             Output::Event(Event::Connected) => events.connected = true,
-            Output::Event(Event::KeyframeRequest(_)) => events.wants_key = true,
+            Output::Event(Event::KeyframeRequest(on)) => events.key_requests.push(on.mid),
             Output::Event(Event::Closed) => events.left = true,
             Output::Event(Event::RtpPacket(packet)) => events.rtp.push(packet),
             // States are read off its silence.
-            Output::Event(event) => events.measured.handle_event(&event),
+            Output::Event(event) => {
+                events.measured.handle_event(&event);
+                if let Event::MediaEgressStats(sent) = event {
+                    events.sent.push(sent);
+                }
+            }
             Output::Timeout(due) if due <= now && again => {
                 again = false;
                 rtc.handle_input(Input::Timeout(now))?;

@@ -12,7 +12,7 @@ use weir_media_rules::video::UnitCodec;
 use super::pack::PackedFrame;
 
 /// Ticks of video's RTP clock in a millisecond (RFC 6184 §8.1: 90 kHz).
-const TICKS_PER_MS: u32 = 90;
+pub(super) const TICKS_PER_MS: u32 = 90;
 /// A step of a source's clock beyond this, or so far ahead of what passed here,
 /// is another clock's: a browser would wait for the time that it skips.
 const STEP_MAX_MS: u64 = 60_000;
@@ -23,7 +23,7 @@ const LAG_MAX_MS: u64 = 5_000;
 const KEPT_BYTES: usize = 8_000_000;
 const FRAMES_MAX: usize = 300;
 /// Key frames are asked for no more often.
-const KEY_FRAME_REQUEST_INTERVAL: Duration = Duration::from_secs(1);
+pub(super) const KEY_FRAME_REQUEST_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Turns a source's clock into one that only goes forward, whoever the source is.
 #[derive(Debug)]
@@ -150,6 +150,11 @@ impl PictureBuffer {
         let start = self.sound.place(total_ms, samples)?.end - u64::from(samples);
         // G.711 counts at 8 kHz.
         Some((if frame.codec == UnitCodec::Opus { start } else { start / 6 }) as u32)
+    }
+
+    /// The newest key frame and all frames since, or nothing.
+    pub(crate) fn kept(&self) -> &[Arc<PackedFrame>] {
+        &self.frames
     }
 
     /// The codec of what is kept.

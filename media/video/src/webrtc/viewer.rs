@@ -180,7 +180,7 @@ impl BrowserViewer {
     ) -> SessionEvents {
         let format = self.formats.iter().find(|format| Some(format.codec) == codec).copied();
         let Some(AgreedFormat { mid, pt, codec }) = format else { return self.tick(now, wire) };
-        let is_picture = matches!(codec, UnitCodec::H264 | UnitCodec::H265);
+        let is_picture = matches!(codec, UnitCodec::H264 | UnitCodec::H265 | UnitCodec::Vp8);
         let mut seq = self.seq[usize::from(!is_picture)];
         let next = &mut seq;
         let events = self.run(now, wire, |rtc| {

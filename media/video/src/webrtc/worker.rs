@@ -18,6 +18,7 @@ use super::demultiplexer::{Demultiplexer, NextDatagram};
 use super::picture::PictureShared;
 use super::publisher::Publisher;
 use super::session::{SessionEvents, WebrtcSocket};
+use super::slot_viewer::SlotViewer;
 use super::stage::PictureBuffer;
 use super::stats::add;
 use super::viewer::BrowserViewer;
@@ -26,36 +27,49 @@ use super::viewer::BrowserViewer;
 const BURST_PACKETS_MAX: usize = 256;
 /// How often the silent are looked for.
 const SILENCE_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// A publisher's timers only send reports, so the thread does not wake for each of them.
+const PUBLISHER_TIMER_DELAY: Duration = Duration::from_millis(10);
 
 /// A picture and who watches it.
-struct ShownPicture {
+pub(super) struct ShownPicture {
     picture: Weak<PictureShared>,
-    buffer: PictureBuffer,
+    pub(super) buffer: PictureBuffer,
     watchers: Vec<ViewerId>,
+    /// How many slots show it.
+    pub(super) slots: usize,
 }
 
 /// The thread that serves all viewers over one socket.
 pub(crate) struct ViewerWorker {
-    queue: Arc<ViewerCommandQueue>,
-    wire: WebrtcSocket,
+    pub(super) queue: Arc<ViewerCommandQueue>,
+    pub(super) wire: WebrtcSocket,
     limits: ViewerLimits,
     viewers: HashMap<ViewerId, BrowserViewer>,
+    pub(super) slot_viewers: HashMap<ViewerId, SlotViewer>,
+    /// When slots have something to send or to look at.
+    pub(super) slots_due: Option<Instant>,
     publishers: HashMap<ViewerId, Publisher>,
-    demultiplexer: Demultiplexer<ViewerId>,
-    feeds: HashMap<u64, ShownPicture>,
+    pub(super) demultiplexer: Demultiplexer<ViewerId>,
+    pub(super) feeds: HashMap<u64, ShownPicture>,
     looked: Instant,
 }
 
 /// Why a viewer goes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum ViewerEnd {
+pub(super) enum ViewerEnd {
     Left,
     Expired,
     Failed,
 }
 
+impl ViewerEnd {
+    pub(super) fn of(events: &SessionEvents) -> Option<Self> {
+        if events.failed { Some(Self::Failed) } else { events.left.then_some(Self::Left) }
+    }
+}
+
 /// A picture is known from its first viewer or its first frame on.
-fn shown<'a>(
+pub(super) fn shown<'a>(
     feeds: &'a mut HashMap<u64, ShownPicture>,
     picture: &Arc<PictureShared>,
 ) -> &'a mut ShownPicture {
@@ -63,6 +77,7 @@ fn shown<'a>(
         picture: Arc::downgrade(picture),
         buffer: PictureBuffer::new(random_u32()),
         watchers: Vec::new(),
+        slots: 0,
     })
 }
 
@@ -78,6 +93,8 @@ impl ViewerWorker {
             wire,
             limits,
             viewers: HashMap::new(),
+            slot_viewers: HashMap::new(),
+            slots_due: None,
             publishers: HashMap::new(),
             demultiplexer: Demultiplexer::default(),
             feeds: HashMap::new(),
@@ -87,7 +104,10 @@ impl ViewerWorker {
 
     fn wait(&self) {
         let due = self.viewers.values().map(|viewer| viewer.session.due);
-        let due = due.chain(self.publishers.values().map(|publisher| publisher.session.due));
+        let slots = self.slot_viewers.values().map(|viewer| viewer.session.due);
+        let pushed = self.publishers.values().map(|publisher| publisher.session.due).min();
+        let due = due.chain(slots).chain(self.slots_due);
+        let due = due.chain(pushed.map(|due| due + PUBLISHER_TIMER_DELAY));
         let asks = self.feeds.values().filter_map(|shown| shown.buffer.asks_at());
         let next = due.chain(asks).chain([self.looked + SILENCE_CHECK_INTERVAL]).min();
         let timeout =
@@ -108,12 +128,19 @@ impl ViewerWorker {
         for newcomer in commands.newcomers {
             self.welcome(now, newcomer);
         }
+        for (id, viewer) in commands.slot_viewers {
+            self.welcome_slots(id, viewer);
+        }
+        for (id, pictures) in commands.switches {
+            self.switch(now, id, pictures);
+        }
         for (id, publisher) in commands.publishers {
             self.demultiplexer.enter(&publisher.session, id);
             self.publishers.insert(id, publisher);
         }
         for id in commands.ended {
             self.end_publisher(now, id);
+            self.remove_slots(now, id, ViewerEnd::Left);
             if let Some(viewer) = self.viewers.get_mut(&id) {
                 viewer.session.close(now, &self.wire);
                 self.remove(id, ViewerEnd::Left);
@@ -168,6 +195,14 @@ impl ViewerWorker {
                 shown.buffer.want_key();
             }
         }
+        if shown.slots > 0 {
+            if parcel.gap {
+                self.interrupt_slots(now, parcel.picture.id);
+            }
+            if let Some((ticks, frame)) = frame.filter(|(_, frame)| !frame.is_sound()) {
+                self.show_in_slots(now, parcel.picture.id, &frame, ticks);
+            }
+        }
         for (id, events) in events {
             self.heed(now, id, &events);
         }
@@ -189,6 +224,12 @@ impl ViewerWorker {
                 if !publisher.heed(now, &self.wire, &events) {
                     self.end_publisher(now, call.id);
                 }
+            }
+            if let Some(viewer) = self.slot_viewers.get_mut(&call.id) {
+                let session = &mut viewer.session;
+                let (accepted, events) = session.receive(now, &self.wire, call.from, datagram);
+                self.demultiplexer.answered(&self.wire, &call, session, accepted);
+                self.heed_slots(now, call.id, &events);
             }
             let Some(viewer) = self.viewers.get_mut(&call.id) else { continue };
             let (accepted, events) = viewer.receive(now, &self.wire, call.from, datagram);
@@ -218,45 +259,45 @@ impl ViewerWorker {
     }
 
     fn heed(&mut self, now: Instant, id: ViewerId, events: &SessionEvents) {
-        if events.failed || events.left {
-            return self
-                .remove(id, if events.failed { ViewerEnd::Failed } else { ViewerEnd::Left });
+        if let Some(why) = ViewerEnd::of(events) {
+            return self.remove(id, why);
         }
         let Some(viewer) = self.viewers.get_mut(&id) else { return };
         let Some(shown) = self.feeds.get_mut(&viewer.picture.id) else { return };
-        if events.wants_key {
+        if !events.key_requests.is_empty() {
             shown.buffer.want_key();
         }
         if events.connected {
             add(&self.queue.counters.connected, 1);
             viewer.begin(now, &mut shown.buffer);
-            self.count(id);
+            let picture = viewer.picture.clone();
+            self.count(&picture);
         }
     }
 
-    /// Tells the picture of `id` how many watch it.
-    fn count(&self, id: ViewerId) {
-        let Some(viewer) = self.viewers.get(&id) else { return };
-        let Some(shown) = self.feeds.get(&viewer.picture.id) else { return };
+    /// Tells a picture how many watch it.
+    pub(super) fn count(&self, picture: &PictureShared) {
+        let Some(shown) = self.feeds.get(&picture.id) else { return };
         let watchers = shown.watchers.iter().filter_map(|id| self.viewers.get(id));
-        viewer.picture.set_viewers(watchers.filter(|viewer| viewer.session.connected()).count());
+        let connected = watchers.filter(|viewer| viewer.session.connected()).count();
+        picture.set_viewers(connected + shown.slots);
     }
 
     fn remove(&mut self, id: ViewerId, why: ViewerEnd) {
+        if let Some(viewer) = self.viewers.remove(&id) {
+            shown(&mut self.feeds, &viewer.picture).watchers.retain(|watcher| *watcher != id);
+            self.count(&viewer.picture);
+            self.demultiplexer.leave(&viewer.session, id);
+        }
+        self.note_end(id, why);
+    }
+
+    pub(super) fn note_end(&self, id: ViewerId, why: ViewerEnd) {
         let counters = &self.queue.counters;
         match why {
             ViewerEnd::Left => {}
             ViewerEnd::Expired => add(&counters.expired, 1),
             ViewerEnd::Failed => add(&counters.failed, 1),
-        }
-        if let Some(viewer) = self.viewers.get(&id) {
-            if let Some(shown) = self.feeds.get_mut(&viewer.picture.id) {
-                shown.watchers.retain(|watcher| *watcher != id);
-            }
-            self.count(id);
-        }
-        if let Some(viewer) = self.viewers.remove(&id) {
-            self.demultiplexer.leave(&viewer.session, id);
         }
         self.queue.gone(id);
     }
@@ -269,14 +310,31 @@ impl ViewerWorker {
         for id in gone {
             self.remove(id, ViewerEnd::Expired);
         }
+        let gone =
+            self.slot_viewers.iter().filter(|one| one.1.session.expired(now, connect, silence));
+        for id in gone.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.remove_slots(now, id, ViewerEnd::Expired);
+        }
+        let gone = self.publishers.iter().filter(|(_, publisher)| publisher.has_expired(now));
+        for id in gone.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.end_publisher(now, id);
+        }
         self.feeds.retain(|_, shown| shown.picture.strong_count() > 0);
+    }
+
+    fn close_sessions(&mut self) {
+        let now = Instant::now();
+        let sessions = (self.viewers.values_mut().map(|viewer| &mut viewer.session))
+            .chain(self.slot_viewers.values_mut().map(|viewer| &mut viewer.session))
+            .chain(self.publishers.values_mut().map(|publisher| &mut publisher.session));
+        sessions.for_each(|session| session.close(now, &self.wire));
     }
 
     /// Tells pictures that a key frame is wanted.
     fn ask(&mut self, now: Instant) {
         for shown in self.feeds.values_mut() {
-            if let Some(picture) = shown.picture.upgrade()
-                && shown.buffer.ask(now)
+            if shown.buffer.ask(now)
+                && let Some(picture) = shown.picture.upgrade()
             {
                 picture.ask_for_key();
                 add(&self.queue.counters.keys_asked, 1);
@@ -296,6 +354,7 @@ impl SupervisedThread for ViewerWorker {
             self.handle_commands(now, commands);
             self.datagrams(now);
             self.due(now);
+            self.serve_slots(now);
             if now.saturating_duration_since(self.looked) >= SILENCE_CHECK_INTERVAL {
                 self.looked = now;
                 self.look(now);
@@ -310,12 +369,12 @@ impl SupervisedThread for ViewerWorker {
 
     /// Browsers are told, and come again by themselves.
     fn give_up(&mut self) {
-        let now = Instant::now();
-        self.viewers.values_mut().for_each(|viewer| viewer.session.close(now, &self.wire));
+        self.close_sessions();
         for shown in self.feeds.values() {
             shown.picture.upgrade().inspect(|picture| picture.set_viewers(0));
         }
         self.viewers.clear();
+        self.slot_viewers.clear();
         self.publishers.clear();
         self.feeds.clear();
         self.demultiplexer = Demultiplexer::default();
@@ -324,8 +383,7 @@ impl SupervisedThread for ViewerWorker {
     }
 
     fn end(&mut self) {
-        let now = Instant::now();
-        self.viewers.values_mut().for_each(|viewer| viewer.session.close(now, &self.wire));
+        self.close_sessions();
         self.queue.close();
     }
 }

@@ -4,8 +4,9 @@ use std::net::UdpSocket;
 
 use socket2::SockRef;
 use str0m::change::{SdpAnswer, SdpPendingOffer};
-use str0m::media::{Direction, KeyframeRequestKind, MediaKind, Mid};
+use str0m::media::{Direction, KeyframeRequestKind, MediaKind, Mid, Rid, Simulcast};
 use str0m::net::{Protocol, Receive};
+use str0m::rtp::Ssrc;
 use str0m::{Candidate, Event, Input, Output, Rtc};
 
 use super::*;
@@ -13,6 +14,8 @@ use super::*;
 /// A packet that came.
 #[derive(Debug, Clone)]
 pub(crate) struct Got {
+    pub(crate) ssrc: Ssrc,
+    pub(crate) pt: u8,
     pub(crate) seq: u64,
     pub(crate) timestamp: u32,
     pub(crate) marker: bool,
@@ -27,7 +30,11 @@ pub(crate) struct Browser {
     pub(crate) got: Vec<Got>,
     /// So many datagrams of the DTLS handshake are lost on their way to it.
     pub(crate) handshake_losses: usize,
-    mid: Option<Mid>,
+    /// The same of the next packets of RTP.
+    pub(crate) packet_losses: usize,
+    /// For which layers it was asked for a key frame.
+    pub(crate) key_requests: Vec<Option<Rid>>,
+    pub(crate) mids: Vec<Mid>,
     pending: Option<SdpPendingOffer>,
     due: Instant,
 }
@@ -47,22 +54,39 @@ impl Browser {
             closed: false,
             got: Vec::new(),
             handshake_losses: 0,
-            mid: None,
+            packet_losses: 0,
+            key_requests: Vec::new(),
+            mids: Vec::new(),
             pending: None,
             due: Instant::now(),
         }
     }
 
     pub(crate) fn offer(&mut self) -> String {
+        self.offer_lines(1, Direction::RecvOnly, None)
+    }
+
+    pub(crate) fn offer_lines(
+        &mut self,
+        lines: usize,
+        direction: Direction,
+        layers: Option<&Simulcast>,
+    ) -> String {
         let mut api = self.rtc.sdp_api();
-        self.mid = Some(api.add_media(MediaKind::Video, Direction::RecvOnly, None, None, None));
+        for _ in 0..lines {
+            self.mids.push(api.add_media(MediaKind::Video, direction, None, None, layers.cloned()));
+        }
         let (offer, pending) = api.apply().unwrap();
         self.pending = Some(pending);
         offer.to_sdp_string()
     }
 
     pub(crate) fn accept(&mut self, answer: &ViewerAnswer) {
-        let sdp = SdpAnswer::from_sdp_string(&answer.sdp).unwrap();
+        self.accept_sdp(&answer.sdp);
+    }
+
+    pub(crate) fn accept_sdp(&mut self, sdp: &str) {
+        let sdp = SdpAnswer::from_sdp_string(sdp).unwrap();
         self.rtc.sdp_api().accept_answer(self.pending.take().unwrap(), sdp).unwrap();
         self.drain();
     }
@@ -77,11 +101,14 @@ impl Browser {
                 Output::Event(Event::Connected) => self.connected = true,
                 Output::Event(Event::Closed) => self.closed = true,
                 Output::Event(Event::RtpPacket(packet)) => self.got.push(Got {
+                    ssrc: packet.header.ssrc,
+                    pt: *packet.header.payload_type,
                     seq: *packet.seq_no,
                     timestamp: packet.header.timestamp,
                     marker: packet.header.marker,
                     payload: packet.payload.to_vec(),
                 }),
+                Output::Event(Event::KeyframeRequest(on)) => self.key_requests.push(on.rid),
                 Output::Event(_) => {}
             }
         }
@@ -94,6 +121,11 @@ impl Browser {
             // 22 is the content type of a handshake record.
             if datagram[0] == 22 && self.handshake_losses > 0 {
                 self.handshake_losses -= 1;
+                return;
+            }
+            // RTCP has 192 to 223 for its second byte (RFC 5761 §4).
+            if datagram[0] >= 128 && !(192..224).contains(&datagram[1]) && self.packet_losses > 0 {
+                self.packet_losses -= 1;
                 return;
             }
             let destination = self.socket.local_addr().unwrap();
@@ -117,9 +149,18 @@ impl Browser {
     }
 
     pub(crate) fn ask_for_key(&mut self) {
+        self.ask_for_key_on(0);
+    }
+
+    pub(crate) fn ask_for_key_on(&mut self, line: usize) {
         let mut api = self.rtc.direct_api();
-        let stream = api.stream_rx_by_mid(self.mid.unwrap(), None).unwrap();
+        let stream = api.stream_rx_by_mid(self.mids[line], None).unwrap();
         stream.request_keyframe(KeyframeRequestKind::Pli);
+        self.flush();
+    }
+
+    /// Sends what was written.
+    pub(crate) fn flush(&mut self) {
         self.rtc.handle_input(Input::Timeout(Instant::now())).unwrap();
         self.drain();
     }

@@ -155,6 +155,17 @@ proptest! {
     }
 
     #[test]
+    fn a_seats_offer_of_any_shape_is_answered_or_refused(offer in mangled(), sends: bool) {
+        let (what, offer) = match sends {
+            true => (OfferedMedia::Layers, offer.replace("a=recvonly", "a=sendonly")),
+            false => (OfferedMedia::Slots, offer),
+        };
+        if let Ok(opened) = answer(&terms(), what, &offer, Instant::now()) {
+            prop_assert!(opened.lines().count() > 0 && !opened.answer.contains("m=audio 9"));
+        }
+    }
+
+    #[test]
     fn any_text_is_answered_or_refused(offer in "(\\PC|[\r\n =:a-z]){0,400}") {
         let _ = answer(&terms(), OfferedMedia::Pictures, &offer, Instant::now());
     }
@@ -176,4 +187,23 @@ fn a_publisher_gets_vp8_only_without_h264_and_always_feedback_and_turns_its_own_
     }
     let neither = pushed(&without_h264.replace("VP8", "VP9")).err().unwrap();
     assert!(matches!(neither, OfferError::NothingPushed), "{neither}");
+}
+
+#[test]
+fn a_seat_sends_vp8_if_it_can_and_plays_whichever_it_has() {
+    let codecs = |what, offer: &str| {
+        let opened = answer(&terms(), what, offer, Instant::now())?;
+        assert!(opened.answer.contains("m=audio 0 "), "{}", opened.answer);
+        Ok::<Vec<_>, OfferError>(opened.formats.iter().map(|format| format.codec).collect())
+    };
+    let mobile = CHROMIUM.replace("a=recvonly", "a=sendonly");
+    assert_eq!(codecs(OfferedMedia::Layers, &mobile).unwrap(), [UnitCodec::Vp8]);
+    let sent = codecs(OfferedMedia::Layers, &mobile.replace("VP8", "VP9")).unwrap();
+    assert!(sent.iter().all(|codec| *codec == UnitCodec::H264), "{sent:?}");
+    let played = |offer: &str| codecs(OfferedMedia::Slots, offer);
+    assert_eq!(played(CHROMIUM).unwrap(), [UnitCodec::H264, UnitCodec::Vp8]);
+    let without_h264 = CHROMIUM.replace("H264", "VP9");
+    assert_eq!(played(&without_h264).unwrap(), [UnitCodec::Vp8]);
+    assert!(matches!(played(&without_h264.replace("VP8", "VP9")), Err(OfferError::NoSlotCodec)));
+    assert!(matches!(played(&mobile), Err(OfferError::NoVideo)));
 }

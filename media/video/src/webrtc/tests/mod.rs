@@ -1,17 +1,20 @@
 //! Viewers as their browsers would see it: another WebRTC session over real
 //! sockets on loopback. The rules, packets and hostile input by themselves.
 
+mod bandwidths;
 mod browser;
 mod hostile;
+mod meeting;
 mod packing;
 mod showing;
 mod staging;
+mod switching;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use tokio::runtime::{Builder, Runtime};
-use weir_media_rules::video::{UnitKind, VideoUnit};
+use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
 
 use super::*;
 use browser::Browser;
@@ -100,6 +103,11 @@ pub(super) fn key(at_ms: u32, length: usize, seed: u8) -> VideoUnit {
 
 pub(super) fn delta(at_ms: u32, length: usize, seed: u8) -> VideoUnit {
     unit(UnitKind::Delta, at_ms, &[nal(0x41, length, seed)])
+}
+
+/// A frame of VP8 whose bytes are all `seed`.
+pub(super) fn vp8(kind: UnitKind, at_ms: u32, length: usize, seed: u8) -> VideoUnit {
+    VideoUnit { codec: UnitCodec::Vp8, ..VideoUnit::picture(kind, at_ms, vec![seed; length]) }
 }
 
 /// What a browser would hand its decoder for `unit`.

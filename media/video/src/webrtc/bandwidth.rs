@@ -1,0 +1,124 @@
+//! What the way to a browser carries, judged by its receiver reports (RFC 3550 §6.4). No limit is
+//! assumed before heavy loss or a growing queue shows one. Time is an argument.
+//!
+//! The library's estimator needs a pacer, padding and twenty reports a second from each browser.
+//! That pays for an encoder, but slots only choose among a few sizes.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+/// Between two samples.
+pub(super) const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
+/// Reports come at uneven times, so several samples are judged together.
+const SAMPLES_MAX: usize = 3;
+/// Less loss is that of a radio link, which retransmission repairs.
+const LOSS_MAX_PERCENT: u64 = 15;
+/// Fewer packets say nothing about loss.
+const PACKETS_MIN: u64 = 20;
+/// A round trip so much longer than the shortest is spent in a queue.
+const QUEUE_DELAY_MAX: Duration = Duration::from_millis(400);
+/// A round trip that is shorter by this than the one before shows a queue that drains.
+const DRAINED_MIN: Duration = Duration::from_millis(50);
+/// The shortest round trip is forgotten by so much with each report, for the way may change.
+const ROUND_TRIP_DRIFT: Duration = Duration::from_millis(2);
+/// After a cut, reports still speak of the time before it.
+const SETTLE_DELAY: Duration = Duration::from_secs(3);
+/// From a cut to the first raise. A raise that fails disturbs the sound, and doubles this.
+const RAISE_DELAY: Duration = Duration::from_secs(10);
+const RAISE_DELAY_MAX: Duration = Duration::from_secs(160);
+const RAISE_INTERVAL: Duration = Duration::from_secs(5);
+/// A cut so soon after a raise is its failure.
+const RAISE_TRIAL_DURATION: Duration = Duration::from_secs(30);
+const KBIT_S_MIN: u32 = 32;
+/// A limit above this is none.
+const KBIT_S_MAX: u32 = 4_000;
+
+/// What all slots of a browser did since the sample before.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct DeliverySample {
+    pub(super) sent_bytes: u64,
+    pub(super) sent_packets: u64,
+    /// Packets that the browser's new reports cover, and how many of them it missed.
+    pub(super) reported_packets: u64,
+    pub(super) lost_packets: u64,
+    pub(super) round_trip: Option<Duration>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Limit {
+    kbit_s: u32,
+    raise_at: Instant,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct ViewerBandwidth {
+    samples: VecDeque<DeliverySample>,
+    shortest_round_trip: Option<Duration>,
+    /// The last round trip, if it was spent in a queue.
+    queued_round_trip: Option<Duration>,
+    limit: Option<Limit>,
+    cut_at: Option<Instant>,
+    raised_at: Option<Instant>,
+    raise_delay: Duration,
+}
+
+impl ViewerBandwidth {
+    /// Payload that all slots together may have. `None`: no limit has shown.
+    pub(super) fn kbit_s(&self) -> Option<u32> {
+        self.limit.map(|limit| limit.kbit_s)
+    }
+
+    pub(super) fn sample(&mut self, now: Instant, sample: DeliverySample) {
+        let is_queued = sample.round_trip.is_some_and(|round_trip| self.is_queued(round_trip));
+        if self.cut_at.is_some_and(|at| now < at + SETTLE_DELAY) {
+            return;
+        }
+        if self.samples.len() >= SAMPLES_MAX {
+            self.samples.pop_front();
+        }
+        self.samples.push_back(sample);
+        let (reported, lost) =
+            (self.sum(|one| one.reported_packets), self.sum(|one| one.lost_packets));
+        let is_lossy = reported >= PACKETS_MIN && lost * 100 > reported * LOSS_MAX_PERCENT;
+        if (is_lossy || is_queued) && self.samples.len() == SAMPLES_MAX {
+            self.cut(now, reported.saturating_sub(lost));
+        } else if let Some(limit) = self.limit.filter(|limit| now >= limit.raise_at) {
+            let raised =
+                Limit { kbit_s: limit.kbit_s * 3 / 2 + 50, raise_at: now + RAISE_INTERVAL };
+            self.limit = (raised.kbit_s <= KBIT_S_MAX).then_some(raised);
+            self.raised_at = Some(now);
+        }
+    }
+
+    fn sum(&self, part: impl Fn(&DeliverySample) -> u64) -> u64 {
+        self.samples.iter().map(part).sum()
+    }
+
+    /// Whether this round trip and the one before were spent in a queue that does not drain.
+    fn is_queued(&mut self, round_trip: Duration) -> bool {
+        let drifted = self.shortest_round_trip.map(|shortest| shortest + ROUND_TRIP_DRIFT);
+        let shortest = drifted.map_or(round_trip, |shortest| shortest.min(round_trip));
+        self.shortest_round_trip = Some(shortest);
+        let queued = (round_trip > shortest + QUEUE_DELAY_MAX).then_some(round_trip);
+        let before = std::mem::replace(&mut self.queued_round_trip, queued);
+        before.zip(queued).is_some_and(|(before, now)| now + DRAINED_MIN > before)
+    }
+
+    /// To four fifths of what arrived.
+    fn cut(&mut self, now: Instant, arrived_packets: u64) {
+        let packet_bytes = self.sum(|one| one.sent_bytes) / self.sum(|one| one.sent_packets).max(1);
+        let span_ms = SAMPLE_INTERVAL.as_millis() as u64 * SAMPLES_MAX as u64;
+        let arrived =
+            u32::try_from(arrived_packets * packet_bytes * 8 / span_ms).unwrap_or(u32::MAX);
+        let kbit_s = (arrived.min(self.kbit_s().unwrap_or(KBIT_S_MAX)) * 4 / 5).max(KBIT_S_MIN);
+        self.raise_delay = match self.raised_at.take() {
+            Some(at) if now < at + RAISE_TRIAL_DURATION => self.raise_delay * 2,
+            Some(_) => RAISE_DELAY,
+            None => self.raise_delay,
+        }
+        .clamp(RAISE_DELAY, RAISE_DELAY_MAX);
+        self.limit = Some(Limit { kbit_s, raise_at: now + self.raise_delay });
+        self.cut_at = Some(now);
+        self.samples.clear();
+    }
+}

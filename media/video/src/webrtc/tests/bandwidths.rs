@@ -1,0 +1,110 @@
+//! The estimate of a browser's bandwidth, over a simulated link.
+
+use super::bandwidth::{DeliverySample, ViewerBandwidth};
+use super::*;
+
+const PACKET_BITS: u64 = 4_000;
+/// What all slots have when nothing limits them.
+const FULL_KBIT_S: u64 = 1_300;
+
+/// A bottleneck with a queue, in steps of a second. What is sent follows the estimate.
+struct Way {
+    kbit_s: u64,
+    queue_max_ms: u64,
+    loss_percent: u64,
+    round_trip_ms: u64,
+    queued_kbit: u64,
+    now: Instant,
+    estimate: ViewerBandwidth,
+}
+
+impl Way {
+    fn new(kbit_s: u64, queue_max_ms: u64) -> Self {
+        let (now, estimate) = (Instant::now(), ViewerBandwidth::default());
+        Self {
+            kbit_s,
+            queue_max_ms,
+            loss_percent: 0,
+            round_trip_ms: 40,
+            queued_kbit: 0,
+            now,
+            estimate,
+        }
+    }
+
+    /// Returns whether more was sent than fits.
+    fn second(&mut self) -> bool {
+        let sent = self.estimate.kbit_s().map_or(FULL_KBIT_S, u64::from).min(FULL_KBIT_S);
+        let passed = (self.queued_kbit + sent).min(self.kbit_s);
+        let left = self.queued_kbit + sent - passed;
+        self.queued_kbit = left.min(self.kbit_s * self.queue_max_ms / 1_000);
+        let dropped = left - self.queued_kbit;
+        let queue_ms = self.queued_kbit * 1_000 / self.kbit_s;
+        let packets = |kbit: u64| kbit * 1_000 / PACKET_BITS;
+        let sample = DeliverySample {
+            sent_bytes: sent * 125,
+            sent_packets: packets(sent),
+            reported_packets: packets(passed + dropped),
+            lost_packets: packets(dropped + passed * self.loss_percent / 100),
+            round_trip: Some(Duration::from_millis(self.round_trip_ms + queue_ms)),
+        };
+        self.now += Duration::from_secs(1);
+        self.estimate.sample(self.now, sample);
+        sent > self.kbit_s
+    }
+
+    /// In how many of so many seconds more was sent than fits.
+    fn overloaded(&mut self, seconds: usize) -> usize {
+        (0..seconds).filter(|_| self.second()).count()
+    }
+}
+
+#[test]
+fn a_long_way_with_some_loss_has_no_limit() {
+    let mut way = Way { loss_percent: 8, round_trip_ms: 700, ..Way::new(10_000, 200) };
+    for _ in 0..100 {
+        way.second();
+        assert_eq!(way.estimate.kbit_s(), None);
+    }
+}
+
+/// A short queue overflows. A long one, or TCP through the edge, only delays.
+#[test]
+fn a_narrow_way_is_found_within_seconds_by_loss_or_by_delay() {
+    for queue_max_ms in [100, 60_000] {
+        let mut way = Way::new(10_000, queue_max_ms);
+        way.overloaded(10);
+        way.kbit_s = 400;
+        assert!(way.overloaded(10) <= 3);
+        let kbit_s = way.estimate.kbit_s().unwrap();
+        assert!((200..400).contains(&kbit_s), "{kbit_s} with a queue of {queue_max_ms} ms");
+    }
+}
+
+#[test]
+fn a_way_that_stays_narrow_is_tried_ever_more_rarely() {
+    let mut way = Way::new(400, 100);
+    way.overloaded(600);
+    let overloaded = way.overloaded(1_000);
+    assert!((1..50).contains(&overloaded), "{overloaded}");
+}
+
+#[test]
+fn a_way_that_has_recovered_is_used_again_within_a_minute() {
+    let mut way = Way::new(100, 100);
+    way.overloaded(5);
+    assert!(way.estimate.kbit_s().unwrap() < 100);
+    way.kbit_s = 10_000;
+    way.overloaded(55);
+    assert_eq!(way.estimate.kbit_s(), None);
+}
+
+#[test]
+fn one_late_report_is_no_limit() {
+    let mut way = Way::new(10_000, 200);
+    for round_trip_ms in [40, 40, 40, 2_000, 40, 40, 900, 40] {
+        way.round_trip_ms = round_trip_ms;
+        way.second();
+    }
+    assert_eq!(way.estimate.kbit_s(), None);
+}
