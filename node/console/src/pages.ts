@@ -31,6 +31,7 @@ export type Route =
   | { at: 'people'; site: string }
   | { at: 'calls' }
   | { at: 'conferences' }
+  | { at: 'meetings'; meeting: string | null }
   | { at: 'positions' }
   | { at: 'talk'; part: string; call: string | null }
   | { at: 'messages' | 'faxes'; id: string | null }
@@ -218,6 +219,11 @@ export const PAGES: Page[] = [
     route: (at) => ({ at }),
     load: () => import('./panels/Conferences.svelte'),
     count: () => live.conferences?.length ?? 0,
+  }),
+  page({
+    rail: 'contacts', at: ['meetings'], href: '#/meetings', title: ['视频会商', 'Video meetings'],
+    route: (at, meeting) => ({ at, meeting }),
+    load: () => import('./meetings/Workspace.svelte'),
   }),
   page({
     rail: 'contacts', at: ['talk'], href: '#/talk/groups', title: ['对讲', 'Radio'],

@@ -1,9 +1,13 @@
-<!-- What is done with the people who are ticked: a conference is started with them, or they are
-     invited to one that goes on. -->
+<!-- What is done with the people who are ticked: a conference or a video meeting is started with
+     them, or they are invited to one that goes on. -->
 <script lang="ts">
   import type { SvelteMap } from 'svelte/reactivity';
   import type { Conference } from '../contract';
+  import { Writer } from '../forms/writer.svelte';
+  import { openMeeting } from '../meetings/opening';
+  import { w } from '../meetings/words';
   import Icon from '../parts/Icon.svelte';
+  import Trouble from '../parts/Trouble.svelte';
   import { typing } from '../parts/arrows';
   import { openConference, order } from '../state/acts';
   import { live } from '../state/live.svelte';
@@ -20,6 +24,8 @@
   /** Those that this console is in. */
   const own = $derived((live.conferences ?? []).filter((one) => one.here && callWith(one)));
 
+  const opening = new Writer();
+
   function done() {
     ticked.clear();
     location.hash = link.conferences;
@@ -35,6 +41,10 @@
     const host = session.who === null ? [] : [session.who.person];
     openConference([...new Set([...host, ...members])]);
     done();
+  }
+
+  async function startMeeting() {
+    if (await openMeeting(opening, [...ticked.keys()])) ticked.clear();
   }
 
   function invite(conference: Conference) {
@@ -65,6 +75,12 @@
   >
     <Icon name="people" size={14} />{t('conf.start', { n: ticked.size })}
   </button>
+  <button
+    type="button" disabled={ticked.size === 0} aria-disabled={opening.busy} onclick={startMeeting}
+    data-testid="meeting-start"
+  >
+    <Icon name="camera" size={14} />{w('open')}
+  </button>
   {#each own as conference (conference.id)}
     <button
       type="button" disabled={ticked.size === 0} onclick={() => invite(conference)}
@@ -76,6 +92,7 @@
   <button type="button" disabled={ticked.size === 0} onclick={() => ticked.clear()}>
     {t('people.untick')}
   </button>
+  <Trouble text={opening.trouble} />
 </div>
 
 <style>

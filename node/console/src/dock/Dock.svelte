@@ -8,6 +8,7 @@
   import { prefs } from '../state/prefs.svelte';
   import { queues } from '../state/queues.svelte';
   import { where } from '../state/route.svelte';
+  import { tasks } from '../tasks/tasks.svelte';
   import { t } from '../words/i18n.svelte';
   import Agent from './Agent.svelte';
   import { dock } from './dock.svelte';
@@ -30,6 +31,12 @@
     <div class="stack" class:lifted={drawer.open !== null} bind:this={dock.cards}></div>
     <Guard><Phone /></Guard>
     <div class="talk"><Guard><TalkLoader /></Guard></div>
+    {#if dock.hasMeeting || tasks.all.some(({ kind }) => kind.startsWith('meeting_'))}
+      <!-- If its code cannot be loaded there is no seat, and the tasks are still listed. -->
+      {#await import('../meetings/MeetingCards.svelte') then { default: MeetingCards }}
+        <Guard><MeetingCards /></Guard>
+      {:catch}{/await}
+    {/if}
     {#each DRAWERS as [name, icon, key] (name)}
       <button
         type="button" class:on={drawer.open === name} aria-expanded={drawer.open === name}

@@ -10,6 +10,8 @@ class DockState {
   cards = $state<HTMLElement>();
   /** On a narrow screen, the controls that do not fit into one row are shown too. */
   isUnfolded = $state(false);
+  /** This window has a seat in a video meeting, whose code is loaded on demand. */
+  hasMeeting = $state(false);
 
   /** The call in the dock itself. A second caller does not move the keys of the present call. */
   call: PhoneCall | undefined = $derived(

@@ -1,25 +1,17 @@
-<!-- Hands a link over: as a QR code, by SMS or through the clipboard. -->
+<!-- Hands a field unit's link over. -->
 <script lang="ts">
   import { onMount } from 'svelte';
 
   import ReadState from '../forms/ReadState.svelte';
-  import { Writer } from '../forms/writer.svelte';
-  import Dialog from '../parts/Dialog.svelte';
-  import Trouble from '../parts/Trouble.svelte';
   import { siteName } from '../state/acts';
-  import { clock } from '../state/clock.svelte';
   import { Polled } from '../state/polled.svelte';
-  import { t } from '../words/i18n.svelte';
-  import { toTheMinute } from '../words/time';
   import { LINKS_PATH, type FieldLink } from './contract';
-  import QrCode from './QrCode.svelte';
+  import HandoverDialog from './HandoverDialog.svelte';
   import UnitFacts from './UnitFacts.svelte';
   import { fieldUnits } from './units.svelte';
   import { w } from './words';
 
   const REST_INTERVAL_MS = 1_000;
-  /** The node may try its own gateway, and then those of two centres. */
-  const SMS_TIMEOUT_MS = 75_000;
 
   let { link: first, onclose }: { link: FieldLink; onclose: () => void } = $props();
   const path = $derived(`${LINKS_PATH}/${first.id}`);
@@ -27,75 +19,17 @@
   const polled = new Polled<FieldLink>(() => path);
   const link = $derived(fieldUnits.all.find(({ id }) => id === first.id) ?? first);
   const { url, texts } = $derived(polled.value ?? first);
-  const request = new Writer();
-  let to = $state('');
-  let copying = $state<'copy' | 'copied' | 'copyByHand'>('copy');
-  let box = $state<HTMLInputElement>();
 
   onMount(() => polled.follow(['field_link'], REST_INTERVAL_MS));
-
-  async function copy() {
-    box?.select();
-    try {
-      await navigator.clipboard.writeText(url ?? '');
-      copying = 'copied';
-    } catch {
-      copying = 'copyByHand';
-    }
-  }
-
-  async function text() {
-    const body = { to: to.trim() || null };
-    const options = { method: 'POST', body, timeoutMs: SMS_TIMEOUT_MS } as const;
-    if (await request.writeOnce(body, `${path}/sms`, options)) await polled.read();
-  }
 </script>
 
-<Dialog title="{w('share')} · {link.name}" testid="field-link" wide {onclose} onsubmit={text}>
+<HandoverDialog
+  {link} {path} {url} {texts} advice={w('scan')} testid="field-link" onsent={() => polled.read()}
+  {onclose}
+>
   <UnitFacts {link} />
-  {#if link.state !== 'open'}<Trouble text={w('hasEnded')} />
-  {:else if url}
-    <QrCode text={url} label={w('code')} />
-    <p class="quiet">
-      {#if link.way === 'wifi'}{w('joinWifi', { site: siteName(link.served_by) })}{/if}
-      {w('scan')}
-    </p>
-    <div class="line">
-      <input
-        bind:this={box} type="text" class="mono" readonly value={url} aria-label={w('address')}
-        data-field="url" onfocus={() => box?.select()}
-        onkeydown={(event) => event.key === 'Enter' && event.preventDefault()}
-      />
-      <button type="button" onclick={copy} aria-live="polite" data-act="copy">{w(copying)}</button>
-    </div>
-    <div class="line">
-      <input
-        type="tel" autocomplete="off" bind:value={to} aria-label={w('number')} data-field="to"
-        placeholder={link.person ? `${w('number')} · ${w('ownNumber')}` : w('number')}
-      />
-      <button type="submit" class="primary" aria-disabled={request.busy} data-act="sms">
-        {w(request.busy ? 'smsLeaving' : 'sms')}
-      </button>
-    </div>
-    <Trouble text={request.trouble} />
-  {:else if polled.value}<p>{w('noAddress', { site: siteName(link.issued_at) })}</p>
-  {:else}<ReadState {polled} />{/if}
-  <div role="status" data-testid="field-texts">
-    {#each texts as { to: number, outcome, sent }}
-      {@const said = { to: number, at: toTheMinute(sent.at_ms, clock.node) }}
-      {#if outcome === 'sent'}<p class="num">{w('smsSent', said)}</p>
-      {:else}<p class="note tone-fault">{w('smsUnknown', said)}</p>{/if}
-    {/each}
-  </div>
-  {#snippet actions()}
-    <button type="button" onclick={onclose} data-first>{t('dialog.close')}</button>
+  {#snippet noAddress()}
+    {#if polled.value}<p>{w('noAddress', { site: siteName(link.issued_at) })}</p>
+    {:else}<ReadState {polled} />{/if}
   {/snippet}
-</Dialog>
-
-<style>
-  .line {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) minmax(6rem, auto);
-    gap: 0.5rem;
-  }
-</style>
+</HandoverDialog>

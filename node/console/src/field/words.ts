@@ -75,6 +75,7 @@ export const w = translator({
   smsLeaving: ['正在发送…', 'Sending…'],
   smsSent: ['{at} 短信已发给 {to}', '{at} sent to {to}'],
   smsUnknown: ['{at} 发给 {to} 的短信未确认，请电话核实', '{at} the SMS to {to} is unconfirmed; ask by telephone'],
+  smsFailed: ['{at} 给 {to} 的短信未能发出。{why}', '{at} the SMS to {to} could not be sent. {why}'],
   noAddress: [
     '只有在{site}签发它的节点上、有权在所属站点广播的人才能看到此链接。也可以签发一个新的。',
     'This link is shown only by the node at {site} that issued it, to who may page at its site. You can issue a new one.',

@@ -23,10 +23,11 @@
 
   interface Props {
     camera: string;
+    site?: string;
     /** It plays from here. Without it, it shows today's last minute of footage and waits. */
     fromMs: number | null;
   }
-  let { camera, fromMs }: Props = $props();
+  let { camera, site, fromMs }: Props = $props();
 
   const TODAY_INTERVAL_MS = 10_000;
   /** For a past day, and for an index that crosses a satellite. */
@@ -41,7 +42,7 @@
   let picked = $state.raw<Stretch | null>(null);
   let hasBegun = false;
 
-  const source = $derived({ camera, other });
+  const source = $derived({ camera, other, site });
   const playback: Playback = new Playback(() => source, (ms) => {
     const next = atOrAfter(parts.filter((one) => !one.gap), ms + 1_000);
     return next && Math.max(ms, next.from_ms);

@@ -16,10 +16,13 @@ export const CLIP_MAX_MS = 3_600_000;
 export interface Source {
   camera: string;
   other?: boolean;
+  /** Where it was recorded, for a source that the directory does not have. */
+  site?: string | undefined;
 }
 
-export function pathOf({ camera, other }: Source, rest: string, query: object = {}): string {
-  const all = Object.entries({ ...query, ...other && { other } }).map(([key, value]) => (
+export function pathOf({ camera, other, site }: Source, rest: string, query: object = {}): string {
+  const asked = { ...query, ...other && { other }, ...site && { site: encodeURIComponent(site) } };
+  const all = Object.entries(asked).map(([key, value]) => (
     `${key}=${typeof value === 'number' ? Math.floor(value) : value}`
   ));
   return `${OVERVIEW_PATH}/${encodeURIComponent(camera)}${rest}?${all.join('&')}`;

@@ -2,6 +2,7 @@
      ordered of it. What was ordered shows when the event stream says so. -->
 <script lang="ts">
   import type { Conference } from '../contract';
+  import VideoKey from '../meetings/VideoKey.svelte';
   import Dialog from '../parts/Dialog.svelte';
   import Icon from '../parts/Icon.svelte';
   import { arrows } from '../parts/arrows';
@@ -15,7 +16,7 @@
   import InviteDialog from './InviteDialog.svelte';
   import MemberRow from './MemberRow.svelte';
 
-  let { conference }: { conference: Conference } = $props();
+  let { conference, isMeeting }: { conference: Conference; isMeeting: boolean } = $props();
 
   /** Who was to be in it and is not; who was removed or refused is left in peace. */
   const AWAY = new Set(['left', 'no-answer', 'busy', 'unreachable']);
@@ -94,6 +95,7 @@
           <span class="sr">{conference.number}</span>
         </button>
       {/if}
+      <VideoKey {conference} {isMeeting} />
       {#if conference.here}
         <button
           type="button" onclick={() => (inviting = true)}

@@ -1,17 +1,26 @@
 <!-- The conference board: who is in which conference, and orders to those that this
      node takes part in. -->
 <script lang="ts">
+  import { onMount } from 'svelte';
+
+  import { meetingList } from '../meetings/opening';
   import Empty from '../parts/Empty.svelte';
   import { live } from '../state/live.svelte';
   import { link } from '../state/route.svelte';
   import { t } from '../words/i18n.svelte';
   import ConferenceCard from './ConferenceCard.svelte';
 
+  const REST_INTERVAL_MS = 1_000;
+
+  const meetings = meetingList();
+  const withVideo = $derived(new Set(meetings.value?.meetings.map(({ id }) => id)));
   const all = $derived(
     [...(live.conferences ?? [])].sort((a, b) => (
       Number(b.here) - Number(a.here) || a.since_ms - b.since_ms
     )),
   );
+
+  onMount(() => meetings.follow(['meeting'], REST_INTERVAL_MS));
 </script>
 
 <section class="panel" aria-labelledby="detail-title" data-testid="conferences">
@@ -30,7 +39,9 @@
       />
     {:else}
       <div class="cards">
-        {#each all as conference (conference.id)}<ConferenceCard {conference} />{/each}
+        {#each all as conference (conference.id)}
+          <ConferenceCard {conference} isMeeting={withVideo.has(conference.id)} />
+        {/each}
       </div>
     {/if}
   </div>

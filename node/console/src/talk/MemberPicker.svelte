@@ -15,9 +15,11 @@
     /** Names by number. */
     chosen: SvelteMap<string, string>;
     offersGroups: boolean;
+    /** For a conference, which rings all of a person's telephones: people are chosen by their ids. */
+    isByPerson?: boolean;
   }
 
-  let { chosen, offersGroups }: Props = $props();
+  let { chosen, offersGroups, isByPerson = false }: Props = $props();
   let typed = $state('');
 
   const candidates = $derived.by(() => {
@@ -26,6 +28,9 @@
       if (number === null || all.has(number)) return;
       all.set(number, { number, name, about: about.filter(Boolean).join(' · ') });
     };
+    for (const { site, person } of isByPerson ? live.people : []) {
+      offer(person.id, person.name, person.extension ?? '', person.mobile ?? '', siteName(site));
+    }
     for (const { number, name, kind } of offersGroups ? groups.all : []) {
       if (kind === 'fixed') offer(number, name, w('group'));
     }
@@ -33,13 +38,16 @@
       const rate = radio.fen_per_minute ? w('rate', { yuan: yuan(radio.fen_per_minute) }) : '';
       offer(radio.number, radio.name, w(`bearer.${radio.kind}`), siteName(radio.site), rate);
     }
-    for (const { site, person } of live.people) {
+    for (const { site, person } of isByPerson ? [] : live.people) {
       offer(person.extension, person.name, w('bearer.telephone'), siteName(site));
       offer(person.mobile, person.name, w('mobile'), siteName(site));
     }
     return [...all.values()];
   });
   const number = $derived(plainNumber(typed));
+  const known = $derived(number === null ? undefined : candidates.find((one) => (
+    one.number === number || (isByPerson && one.about.split(' · ').includes(number))
+  )));
   const matches = $derived.by(() => {
     const wanted = number ?? typed.trim().toLowerCase();
     return candidates.filter((one) => (
@@ -47,8 +55,9 @@
     ));
   });
 
+  const dialled = (one: string) => (isByPerson && live.person(one) ? '' : one);
+
   function addTyped() {
-    const known = candidates.find((one) => one.number === number);
     const isName = number === null && typed.trim() !== '';
     const only = isName && matches.length === 1 ? matches[0] : known;
     if (only !== undefined) chosen.set(only.number, only.name);
@@ -73,7 +82,7 @@
   />
 </label>
 <ul class="candidates">
-  {#if number !== null && !matches.some((one) => one.number === number)}
+  {#if number !== null && known === undefined}
     <li>
       <button type="button" onclick={addTyped} data-testid="talk-add-number">
         <Icon name="plus" size={14} />{w('addNumber', { number })}
@@ -87,7 +96,7 @@
           type="checkbox" checked={chosen.has(one.number)} data-testid="talk-pick-{one.number}"
           onchange={() => chosen.delete(one.number) || chosen.set(one.number, one.name)}
         />
-        <b>{one.name}</b><span class="num">{one.number}</span>
+        <b>{one.name}</b><span class="num">{dialled(one.number)}</span>
         <span class="quiet">{one.about}</span>
       </label>
     </li>
@@ -101,9 +110,9 @@
   {#each chosen as [one, name] (one)}
     <button
       type="button" onclick={() => chosen.delete(one)}
-      aria-label={w('removeOf', { name: `${name} ${one}` })}
+      aria-label={w('removeOf', { name: `${name} ${dialled(one)}` })}
     >
-      {name} <span class="num">{one}</span><Icon name="cross" size={12} />
+      {name} <span class="num">{dialled(one)}</span><Icon name="cross" size={12} />
     </button>
   {/each}
 </div>

@@ -16,11 +16,12 @@
 
   const requester = new Requester();
   const title = $derived(task.title[prefs.lang]);
+  const icon = $derived(task.order ? 'doc' : task.kind.startsWith('meeting_') ? 'camera' : 'clock');
   const href = $derived(task.action.page + (task.kind === 'hand_over' ? `/${task.shift_ms}` : ''));
 </script>
 
 <TaskRow
-  {title} icon={task.order ? 'doc' : 'clock'} level={task.level} mode={task.mode}
+  {title} {icon} level={task.level} mode={task.mode}
   data-testid="task-{task.kind}"
 >
   {#snippet detail()}
