@@ -189,6 +189,9 @@ commands! {
     /// Links by which mobiles send from the field / 单兵链接
     #[command(subcommand)]
     Field(args: weir_field::cli::FieldCommand) => ask(weir_field::cli::run(args)),
+    /// Video meetings: their lobby, pictures and links / 视频会商
+    #[command(subcommand)]
+    Meeting(args: weir_meetings::cli::MeetingCommand) => ask(weir_meetings::cli::run(args)),
     /// How mobiles on the public internet reach this node / 公网手机的接入状态
     #[command(subcommand)]
     Guests(args: weir_guests::cli::GuestsCommand) => ask(weir_guests::cli::run(args)),

@@ -115,6 +115,8 @@ node::of_features! {
         weir_platforms::upper::Uppers::new(&platforms, &steering),
     camera_talk: weir_platforms::talk::CameraTalkFeature =
         weir_platforms::talk::Loudspeakers::new(&platforms, &exchange),
+    meetings: weir_meetings::feature::MeetingsFeature =
+        weir_meetings::Meetings::new(&exchange, &cameras.video, &guests, messages.outlets.clone()),
     web: WebFeature = SiteMirrors::new(core),
 }
 

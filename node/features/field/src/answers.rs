@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::fact_text::records::texts;
+use weir_guests::link::LinkWay;
 use weir_http::problem::Problem;
 use weir_http::signed_by::SignedBy;
 use weir_model::directory::{Directory, Person};
@@ -12,7 +13,7 @@ use weir_model::record::RecordState;
 use crate::link::{Link, LinkState};
 use crate::links::FieldLinks;
 use crate::presence::{Presence, published};
-use crate::record::{LinkEntry, LinkEvent, LinkRecord, LinkWay};
+use crate::record::{LinkEntry, LinkEvent, LinkRecord};
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct FieldLink {

@@ -3,6 +3,7 @@
 use anyhow::Result;
 use clap::Subcommand;
 use weir_core::clock_and_random::wall;
+use weir_guests::link::LinkWay;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
@@ -13,7 +14,6 @@ use crate::answers::{FieldLink, FieldLinkList, FieldLinkSmsOutcome};
 use crate::api::{FieldLinkSmsRequest, PATH};
 use crate::issuing::IssueRequest;
 use crate::link::LinkState;
-use crate::record::LinkWay;
 
 #[derive(Debug, Subcommand)]
 pub enum FieldCommand {

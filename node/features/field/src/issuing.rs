@@ -3,25 +3,21 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::clock_and_random::wall;
-use weir_core::config::console_url::ConsoleUrl;
 use weir_core::records::RecordChange;
+use weir_guests::link::{LinkToken, LinkWay, holder, no_edge, wifi_entrance};
 use weir_guests::{EdgeEntrance, Guests};
-use weir_http::guest::base_path;
-use weir_http::input::{known_site, limited};
+use weir_http::input::known_site;
 use weir_http::problem::Problem;
-use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, WallMs};
 use weir_model::text;
 
 use crate::link::{Link, told};
 use crate::links::FieldLinks;
 use crate::problems;
-use crate::record::{LinkEvent, LinkRecord, LinkTerms, LinkWay};
-use crate::token::LinkToken;
+use crate::record::{LinkEvent, LinkRecord, LinkTerms};
 
 const DEFAULT_MINUTES: u32 = 12 * 60;
 const MINUTES_MAX: u32 = 7 * 24 * 60;
-const NAME_CHARS_MAX: usize = 40;
 /// Links that have not expired, also revoked ones.
 const UNEXPIRED_MAX: usize = 1_000;
 
@@ -43,17 +39,6 @@ pub struct IssueRequest {
 }
 
 impl IssueRequest {
-    fn holder(&self, directory: &Directory) -> Result<(String, Option<PersonId>), Problem> {
-        let find = |id: &str| directory.people.get(id).ok_or_else(|| Problem::person_unknown(id));
-        let person = self.person.as_deref().map(find).transpose()?;
-        let typed = self.name.as_deref().filter(|name| !name.trim().is_empty());
-        let name = match (typed, person) {
-            (None, Some(person)) => person.name.chars().take(NAME_CHARS_MAX).collect(),
-            _ => typed.unwrap_or_default().replace(char::is_control, " "),
-        };
-        Ok((limited("name", &name, 1, NAME_CHARS_MAX)?, person.map(|one| one.id.clone())))
-    }
-
     fn lasts_ms(&self) -> Result<u64, Problem> {
         match self.minutes.unwrap_or(DEFAULT_MINUTES) {
             minutes @ 1..=MINUTES_MAX => Ok(u64::from(minutes) * 60_000),
@@ -80,13 +65,15 @@ impl FieldLinks {
         }
         let directory = self.directory();
         let site = known_site(&directory, &request.site)?;
-        let ((name, person), lasts_ms) = (request.holder(&directory)?, request.lasts_ms()?);
+        let (name, person) =
+            holder(&directory, request.name.as_deref(), request.person.as_deref())?;
+        let lasts_ms = request.lasts_ms()?;
         let EdgeEntrance { site: served_by, url } = match (request.way, guests) {
-            (LinkWay::Wifi, _) => Some(self.wifi_entrance(request.origin.clone())?),
+            (LinkWay::Wifi, _) => Some(wifi_entrance(self, request.origin.clone())?),
             (LinkWay::Edge, Some(guests)) => guests.entrance(&site).await,
             (LinkWay::Edge, None) => None,
         }
-        .ok_or_else(|| problems::no_edge(&site))?;
+        .ok_or_else(|| no_edge(&site))?;
 
         let _alone = self.writing.lock().await;
         if self.read(id).await?.is_none() {
@@ -100,19 +87,6 @@ impl FieldLinks {
             self.records.try_write_for_site(change.by(who).to(told), &self.sites).await?;
         }
         Ok(self.read(id).await?.and_then(|link| self.address(&link)))
-    }
-
-    fn wifi_entrance(&self, origin: Option<String>) -> Result<EdgeEntrance, Problem> {
-        let typed = origin.map(ConsoleUrl::try_from).transpose().map_err(Problem::bad_request)?;
-        let origin = typed.or_else(|| ConsoleUrl::of(&self.config)).ok_or_else(|| {
-            Problem::bad_request(text!(
-                "不知道手机用什么地址访问本节点；请给出 origin，或在节点文件中写明 console_url",
-                "it is not known how mobiles reach this node; give an origin, or set console_url \
-                 in the node's file"
-            ))
-        })?;
-        let site = self.sites.own.clone();
-        Ok(EdgeEntrance { url: origin.0 + &base_path(&site), site })
     }
 
     async fn check_room(&self) -> Result<(), Problem> {
@@ -137,7 +111,7 @@ impl FieldLinks {
     }
 
     pub(crate) fn address(&self, link: &Link) -> Option<String> {
-        self.token(link).map(|token| address(link, token))
+        self.token(link).map(|token| token.address(&link.terms.page))
     }
 
     /// An expired link is revoked too, since it may still deliver what was queued.
@@ -149,9 +123,4 @@ impl FieldLinks {
         }
         Ok(())
     }
-}
-
-/// Browsers send a fragment to no server, so the token reaches no log on the way.
-pub(crate) fn address(link: &Link, token: LinkToken) -> String {
-    format!("{}#{}", link.terms.page, token.reveal())
 }

@@ -20,12 +20,11 @@ mod state;
 pub mod talk;
 #[cfg(test)]
 mod tests;
-mod token;
 mod watching;
 
 pub use issuing::IssueRequest;
 pub use link::FieldUnit;
 pub use links::FieldLinks;
 pub use presence::UnitPosition;
-pub use record::{LinkWay, RECORDS};
+pub use record::RECORDS;
 pub use state::FieldUnits;

@@ -12,6 +12,7 @@ use weir_core::clock_and_random::wall;
 use weir_core::state::Core;
 use weir_core::wakeup::next_tick;
 use weir_dispatch::recovery::SiteRecovery;
+use weir_guests::link::LinkToken;
 use weir_http::problem::Problem;
 use weir_model::id::{Hash, RecordId, SiteId, WallMs};
 use weir_model::record::RecordState;
@@ -20,7 +21,6 @@ use crate::link::{Circumstances, Errand, FieldUnit, Link, LinkRefusal, LinkState
 use crate::presence::{Presence, Presences, UnitPosition};
 use crate::problems;
 use crate::record::LinkRecord;
-use crate::token::LinkToken;
 
 /// Those that expire last. It is well above what may be issued.
 const KNOWN_MAX: usize = 2_048;

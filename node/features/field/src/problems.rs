@@ -2,7 +2,6 @@
 
 use axum::http::StatusCode;
 use weir_http::problem::Problem;
-use weir_model::id::SiteId;
 use weir_model::{Text, text};
 
 use crate::link::LinkRefusal;
@@ -36,24 +35,6 @@ pub(crate) fn unknown(id: &str) -> Problem {
     Problem::new(StatusCode::NOT_FOUND, "field-link-unknown", title, detail)
 }
 
-pub(crate) fn no_edge(site: &SiteId) -> Problem {
-    let detail = text!(
-        "{site} 及其上级中心都没有已连接的边缘网关；请改用本站 Wi-Fi 的链接",
-        "neither {site} nor a centre above it has a connected edge; issue a link for this site's \
-         Wi-Fi instead"
-    );
-    Problem::new(StatusCode::NOT_FOUND, "no-edge", text!("没有公网入口", "no edge"), detail)
-}
-
 pub(crate) fn not_now(detail: Text) -> Problem {
     Problem::new(StatusCode::CONFLICT, "field-link", text!("现在不行", "not now"), detail)
-}
-
-pub(crate) fn not_texted(why: &str) -> Problem {
-    let why = Text::read(why);
-    let detail = text!(
-        "短信未发出：{why}；请改用二维码，或稍后再试",
-        "the SMS was not sent: {why}; use the QR code, or try again later"
-    );
-    Problem::new(StatusCode::CONFLICT, "sms-not-sent", text!("短信未发出", "not sent"), detail)
 }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::fact_text::context::{Context, EventNames, message};
 use weir_core::fact_text::records::texts;
 use weir_core::records::kind::{AfterLostDisk, Declaration, RecordKind};
 use weir_core::records::searched::{FactKind, Searched};
+use weir_guests::link::LinkWay;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{Hash, PersonId, RequestKey, SiteId, WallMs};
@@ -22,17 +22,6 @@ const LINK: Declaration<LinkRecord> = Declaration {
     // Nobody could confirm that a link was not revoked, so `Link::state` voids it.
     after_lost_disk: AfterLostDisk::Stands,
 };
-
-/// How the mobile reaches Weir.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
-)]
-#[serde(rename_all = "snake_case")]
-#[schemars(rename = "FieldLinkWay")]
-pub enum LinkWay {
-    Edge,
-    Wifi,
-}
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LinkTerms {

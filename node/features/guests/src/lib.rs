@@ -2,7 +2,7 @@
 //! in the DMZ and is not trusted, so every bound is kept here too.
 //!
 //! A feature serves guests with [`weir_http::route::guest`] and [`weir_http::guest::Guest`]. It
-//! needs this crate only to learn a public URL, from [`Guests::entrance`].
+//! needs this crate only to learn a public URL, from [`Guests::entrance`], and for a [`link`].
 
 mod api;
 pub mod cli;
@@ -10,6 +10,7 @@ pub mod config;
 mod dialling;
 mod entrance;
 pub mod feature;
+pub mod link;
 mod relay;
 mod rules;
 mod state;

@@ -61,7 +61,7 @@ const PROGRAM: [&str; 6] = ["node/core", "node/http", RIG, "node/features", "nod
 const RIG: &str = "tests/rig";
 
 /// The features that build on others. A feature that is not listed names none.
-const FEATURE_ARROWS: [(&str, &[&str]); 13] = [
+const FEATURE_ARROWS: [(&str, &[&str]); 15] = [
     ("weir-footage", &["weir-cameras"]),
     ("weir-exchange", &["weir-recordings"]),
     ("weir-messages", &["weir-orders"]),
@@ -69,6 +69,8 @@ const FEATURE_ARROWS: [(&str, &[&str]); 13] = [
         "weir-field",
         &["weir-cameras", "weir-exchange", "weir-footage", "weir-guests", "weir-messages"],
     ),
+    ("weir-guests", &["weir-messages"]),
+    ("weir-meetings", &["weir-cameras", "weir-exchange", "weir-guests", "weir-messages"]),
     ("weir-steering", &["weir-cameras"]),
     ("weir-platforms", &["weir-cameras", "weir-exchange", "weir-map", "weir-steering"]),
     ("weir-map", &["weir-water"]),

@@ -116,7 +116,7 @@ fn member(view: MemberView) -> ConferenceMember {
     }
 }
 
-fn word(state: Part) -> &'static str {
+pub fn word(state: Part) -> &'static str {
     match state {
         Part::Invited => "invited",
         Part::Ringing => "ringing",

@@ -1,7 +1,9 @@
-//! Tokens, records and positions, without a node.
+//! Records and positions, without a node.
 
 use proptest::prelude::*;
 use record_samples::check;
+use weir_guests::link::LinkWay;
+use weir_guests::link::sms::{LinkSms, LinkSmsReply};
 use weir_model::codec::{decode, encode};
 use weir_model::directory::{Directory, read};
 use weir_model::id::{Hash, NodeId, RecordId, SiteId, WallMs};
@@ -9,9 +11,7 @@ use weir_model::record::RecordState;
 
 use crate::link::{Circumstances, Errand, Link, LinkRefusal};
 use crate::presence::{Presence, UnitPosition};
-use crate::record::{LinkEntry, LinkEvent, LinkRecord, LinkTerms, LinkWay};
-use crate::sms::{LinkSms, LinkSmsReply};
-use crate::token::LinkToken;
+use crate::record::{LinkEntry, LinkEvent, LinkRecord, LinkTerms};
 
 const EXPIRES_MS: u64 = 50_000;
 
@@ -109,15 +109,6 @@ proptest! {
         let shuffled = link(order.into_iter().map(|nth: usize| all[nth].clone()));
         prop_assert_eq!(&shuffled.record, &link(all).record);
         prop_assert_eq!(admits(&shuffled, "HQ", 10_000), [Err(LinkRefusal::Invalid); 2]);
-    }
-
-    #[test]
-    fn a_token_has_one_spelling(bytes: [u8; 16], nth in 0..22_usize, other: char) {
-        let text = LinkToken(bytes).reveal();
-        prop_assert_eq!(LinkToken::read(&text), Some(LinkToken(bytes)));
-        prop_assert!(text.ends_with(|last: char| last.is_ascii_alphabetic()));
-        let altered = format!("{}{other}{}", &text[..nth], &text[nth + 1..]);
-        prop_assert_eq!(LinkToken::read(&altered) == Some(LinkToken(bytes)), altered == text);
     }
 
     #[test]

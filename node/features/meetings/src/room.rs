@@ -1,0 +1,197 @@
+//! A running meeting in this node's memory: its conference, its seats, and those of other sites.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+use tokio::time::Instant;
+use weir_media::conference::ConferenceView;
+use weir_model::bilingual::BilingualText;
+use weir_model::id::{CameraId, SiteId};
+
+use crate::line::{LineState, SeatLine};
+use crate::rules::meeting::Meeting;
+use crate::rules::notice::{SeatNote, SeatNotes, SeatPhase};
+use crate::rules::people::{MeetingPerson, SiteSeat};
+use crate::rules::record::Presentation;
+use crate::rules::scene::{Layout, Reduction, SLOTS, SeatId, SendRates, Showing};
+
+const REPLACED_MAX: usize = 64;
+
+pub(crate) struct Room {
+    pub(crate) meeting: Arc<Meeting>,
+    /// It is kept when the conference is gone, for the sake of its last view.
+    pub(crate) sound: Option<watch::Receiver<ConferenceView>>,
+    /// Since when this node has served its site without finding the conference.
+    pub(crate) silent_since: Option<Instant>,
+    /// Its conference has ended at this site, whether or not the record says so yet.
+    pub(crate) is_over_here: bool,
+    pub(crate) seats: BTreeMap<SeatId, Seat>,
+    /// The last seats whose people took another.
+    pub(crate) replaced: VecDeque<SeatId>,
+    /// With when each site last told them.
+    pub(crate) far_seats: BTreeMap<SiteId, (SeatNotes, Instant)>,
+    /// It is replaced only by a different list, so seats compare its address.
+    pub(crate) people: Arc<Vec<MeetingPerson>>,
+    /// Why the roster has no links.
+    pub(crate) link_fault: Option<BilingualText>,
+}
+
+impl Room {
+    pub(crate) fn new(meeting: &Arc<Meeting>) -> Self {
+        Self {
+            meeting: meeting.clone(),
+            sound: None,
+            silent_since: None,
+            is_over_here: false,
+            seats: BTreeMap::new(),
+            replaced: VecDeque::new(),
+            far_seats: BTreeMap::new(),
+            people: Arc::default(),
+            link_fault: None,
+        }
+    }
+
+    pub(crate) fn has_sound(&self) -> bool {
+        self.sound.as_ref().is_some_and(|sound| sound.has_changed().is_ok())
+    }
+
+    pub(crate) fn view(&self) -> Option<ConferenceView> {
+        self.sound.as_ref().filter(|_| self.has_sound()).map(|sound| sound.borrow().clone())
+    }
+
+    pub(crate) fn note_replaced(&mut self, seats: Vec<SeatId>) {
+        seats.into_iter().for_each(|id| self.replaced.push_front(id));
+        self.replaced.truncate(REPLACED_MAX);
+    }
+
+    pub(crate) fn all_seats<'a>(&'a self, own: &'a SiteId) -> Vec<SiteSeat<'a>> {
+        let near =
+            self.seats.iter().map(|(id, one)| SiteSeat { site: own, id: *id, note: &one.note });
+        let far = self.far_seats.iter().flat_map(|(site, (seats, _))| {
+            seats.iter().map(move |(id, note)| SiteSeat { site, id: *id, note })
+        });
+        near.chain(far).collect()
+    }
+}
+
+/// One browser.
+pub(crate) struct Seat {
+    pub(crate) note: SeatNote,
+    pub(crate) name: String,
+    pub(crate) switches: SeatSwitches,
+    /// When its page last asked.
+    pub(crate) asked: Instant,
+    /// When it last had its person's telephone rung.
+    pub(crate) rang: Option<Instant>,
+    /// Only while it is admitted. Dropping it hangs up.
+    pub(crate) line: Option<Arc<SeatLine>>,
+    pub(crate) has_telephone: bool,
+    pub(crate) layout: Layout,
+    pub(crate) news: watch::Sender<Option<SeatNews>>,
+}
+
+/// What is switched on at a seat's page.
+#[derive(Debug, Clone, Copy, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SeatSwitches {
+    pub(crate) camera: bool,
+    pub(crate) microphone: bool,
+    /// How many slots it can show now, the large one included: 0 to 9.
+    pub(crate) tiles: usize,
+}
+
+impl Default for SeatSwitches {
+    fn default() -> Self {
+        Self { camera: true, microphone: true, tiles: SLOTS }
+    }
+}
+
+/// A seat's state, with its people kept apart.
+pub(crate) struct SeatNews {
+    pub(crate) state: SeatState,
+    pub(crate) people: Arc<Vec<MeetingPerson>>,
+    /// The version with which they last changed.
+    pub(crate) people_version: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+pub(crate) struct SeatState {
+    pub(crate) version: u64,
+    pub(crate) seat: String,
+    pub(crate) who: String,
+    pub(crate) name: String,
+    /// Only a seat that is `in` sees or hears anything.
+    pub(crate) phase: SeatPhase,
+    pub(crate) title: String,
+    pub(crate) number: String,
+    pub(crate) is_host: bool,
+    /// Whether the person has a telephone that can be rung.
+    pub(crate) has_telephone: bool,
+    /// By a host.
+    pub(crate) is_muted: bool,
+    pub(crate) line: LineState,
+    /// Absent if nothing but `speaking` has changed about them since the version `after`.
+    pub(crate) people: Option<Vec<MeetingPerson>>,
+    pub(crate) speaking: Vec<String>,
+    /// Those in use.
+    pub(crate) slots: Vec<SeatSlot>,
+    pub(crate) send: SeatSending,
+    pub(crate) pinned: Option<String>,
+    pub(crate) shown: Option<MeetingShown>,
+    /// The names of the sites that are not heard here.
+    pub(crate) cut_off: Vec<String>,
+    /// Guests in the lobby. Only hosts are told.
+    pub(crate) waiting: usize,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(rename = "MeetingPictureKind")]
+pub(crate) enum PictureKind {
+    Person,
+    Screen,
+    Camera,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+pub(crate) struct SeatSlot {
+    /// Its place among the session's media. The large one is 0.
+    pub(crate) slot: usize,
+    pub(crate) kind: PictureKind,
+    pub(crate) who: Option<String>,
+    pub(crate) name: String,
+    pub(crate) how: Showing,
+    pub(crate) why: Option<Reduction>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
+pub(crate) struct SeatSending {
+    pub(crate) camera: SendRates,
+    /// Present while the host shows this seat's screen.
+    pub(crate) screen: Option<SendRates>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct MeetingShown {
+    pub(crate) kind: PictureKind,
+    /// A camera's or field unit's id.
+    pub(crate) camera: Option<CameraId>,
+    /// Whose screen it is.
+    pub(crate) who: Option<String>,
+    pub(crate) name: String,
+}
+
+impl MeetingShown {
+    pub(crate) fn of(Presentation { camera, who, name, .. }: &Presentation) -> Option<Self> {
+        let camera = camera.as_ref().map(|picture| picture.source.clone());
+        let kind = match (&camera, who) {
+            (Some(_), _) => PictureKind::Camera,
+            (None, Some(_)) => PictureKind::Screen,
+            (None, None) => return None,
+        };
+        Some(Self { kind, camera, who: who.clone(), name: name.clone() })
+    }
+}
