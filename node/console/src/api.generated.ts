@@ -683,7 +683,7 @@ export interface components {
          * @description A kind of record, or something else that answers depend on. `reachability` is which sites this node reaches, `agent` the status of this site's agents, and `sound` which sounds lie ready.
          * @enum {string}
          */
-        ChangeTopic: "agent" | "alarm" | "area_warning" | "directory" | "fax" | "field_link" | "gate_order" | "incident" | "message" | "patrol" | "patrol_report" | "reachability" | "reading" | "recovery" | "response" | "roll_call" | "shift" | "sound" | "talk_call" | "task" | "warning";
+        ChangeTopic: "agent" | "alarm" | "area_warning" | "directory" | "fax" | "field_link" | "gate_order" | "incident" | "meeting" | "message" | "patrol" | "patrol_report" | "reachability" | "reading" | "recovery" | "response" | "roll_call" | "shift" | "sound" | "talk_call" | "task" | "warning";
         ChangedTopics: {
             topics: components["schemas"]["ChangeTopic"][];
         };
@@ -1263,7 +1263,7 @@ export interface components {
             texts: components["schemas"]["FieldLinkSms"][];
             /** @description The secret address of one open link, at the node that issued it, for who may issue it. */
             url: string | null;
-            way: components["schemas"]["FieldLinkWay"];
+            way: components["schemas"]["LinkWay"];
         };
         FieldLinkRequest: {
             /** @description 720 by default, and at most 10080. */
@@ -1276,7 +1276,7 @@ export interface components {
             person?: string | null;
             /** @description For which the unit works. */
             site: string;
-            way: components["schemas"]["FieldLinkWay"];
+            way: components["schemas"]["LinkWay"];
         };
         FieldLinkSms: {
             outcome: components["schemas"]["FieldLinkSmsOutcome"];
@@ -1294,11 +1294,6 @@ export interface components {
          * @enum {string}
          */
         FieldLinkState: "open" | "expired" | "revoked" | "void";
-        /**
-         * @description How the mobile reaches Weir.
-         * @enum {string}
-         */
-        FieldLinkWay: "edge" | "wifi";
         FieldLinks: {
             /** @description Open ones first, then those that expired within 7 days; among each the newest first. */
             links: components["schemas"]["FieldLink"][];
@@ -2243,12 +2238,25 @@ export interface components {
             /** Format: double */
             value: number;
         };
+        /**
+         * @description What has become of a seat's sound.
+         *     - `none`: Nothing was offered.
+         *     - `lost`: The page is to offer again.
+         *     - `replaced`: The person's telephone or another browser has the sound. A new offer would take it back.
+         * @enum {string}
+         */
+        LineState: "connecting" | "joined" | "removed" | "ended" | "none" | "lost" | "replaced";
         /** @enum {string} */
         LinkKind: "fibre" | "microwave" | "lte" | "geo";
         LinkLine: {
             kind: components["schemas"]["LinkKind"];
             rtt_ms: number;
         };
+        /**
+         * @description How the mobile reaches Weir.
+         * @enum {string}
+         */
+        LinkWay: "edge" | "wifi";
         ListedEntry: {
             fields: {
                 [key: string]: unknown;
@@ -2456,6 +2464,201 @@ export interface components {
          * @enum {string}
          */
         Measure: "value" | "sum" | "rise";
+        Meeting: {
+            attended: components["schemas"]["MeetingAttendee"][];
+            /** @description The id of its recording. */
+            conversation: string;
+            /** @description The names of the sites that are not heard here. */
+            cut_off: string[];
+            /** @description Absent while it runs. */
+            ended_ms: number | null;
+            /** @description What was sent or shown, the oldest first. */
+            footage: components["schemas"]["MeetingFootage"][];
+            /** @description The id of its conference. */
+            id: string;
+            is_host: boolean;
+            is_invited: boolean;
+            /** @description People who are heard at this site. */
+            joined: number;
+            /** @description Why some of the roster were sent no link. */
+            link_fault: components["schemas"]["BilingualText"] | null;
+            /** @description Only hosts are told. A site knows those that it has issued or serves; the root knows all. */
+            links: components["schemas"]["MeetingLink"][];
+            /** @description Only hosts are told. */
+            lobby: components["schemas"]["MeetingGuest"][];
+            locked: boolean;
+            may_join: boolean;
+            /** @description What telephones dial. */
+            number: string;
+            opened: components["schemas"]["WrittenBy"];
+            /** @description Empty at a site that takes no part in the conference. */
+            people: components["schemas"]["MeetingPerson"][];
+            pinned: string | null;
+            /** @description Refused or removed, with their page still open. Only hosts are told. */
+            refused: components["schemas"]["MeetingGuest"][];
+            /** @description The run of the plan or alarm that opened it. */
+            run: string | null;
+            shown: components["schemas"]["MeetingShown"] | null;
+            /** @description Where its conference was opened. */
+            site: string;
+            title: string;
+            /** @description Guests in the lobby. Only hosts are told. */
+            waiting: number;
+        };
+        MeetingAttendee: {
+            name: string;
+            who: string;
+        };
+        /** @enum {string} */
+        MeetingDevice: "browser" | "telephone" | "radio";
+        MeetingFootage: {
+            began_ms: number;
+            kind: components["schemas"]["MeetingPictureKind"];
+            name: string;
+            site: string;
+            /** @description Its id in the routes of footage, with `site`. */
+            source: string;
+            /** @description Absent for a camera or field unit. */
+            who: string | null;
+        };
+        MeetingGuest: {
+            /** @description What `admit` and `refuse` name. */
+            guest: string;
+            /** @description Absent for somebody at a console. */
+            link: string | null;
+            name: string;
+            site: string;
+        };
+        MeetingLink: {
+            /** @description It ends with its meeting, and at the latest at this time. */
+            expires_ms: number;
+            id: string;
+            /** @description The serving site may not have heard of its issue or its revocation yet. */
+            is_undelivered: boolean;
+            issued: components["schemas"]["WrittenBy"];
+            name: string;
+            person: string | null;
+            served_by: string;
+            state: components["schemas"]["MeetingLinkState"];
+            /** @description The oldest first. */
+            texts: components["schemas"]["MeetingLinkSms"][];
+            /** @description The secret address of an open link, at the node that issued it. */
+            url: string | null;
+            way: components["schemas"]["LinkWay"];
+        };
+        MeetingLinkRequest: {
+            /** @description What an outsider is called. */
+            name?: string | null;
+            /** @description For `wifi`: `https://HOST` as the mobile reaches this node; by default `console_url`. */
+            origin?: string | null;
+            /** @description Somebody of the directory. Joining replaces their telephone. */
+            person?: string | null;
+            way: components["schemas"]["LinkWay"];
+        };
+        MeetingLinkSms: {
+            outcome: components["schemas"]["MeetingSmsOutcome"];
+            sent: components["schemas"]["WrittenBy"];
+            to: string;
+            /** @description Why it failed. */
+            why: components["schemas"]["BilingualText"] | null;
+        };
+        /**
+         * @description A link is `void` when its person has left the directory, or when a site has since lost a disk that may have held its revocation.
+         * @enum {string}
+         */
+        MeetingLinkState: "open" | "expired" | "revoked" | "void";
+        MeetingOrder: {
+            guest: string;
+            /** @enum {string} */
+            order: "admit";
+        } | {
+            guest: string;
+            /** @enum {string} */
+            order: "refuse";
+        } | {
+            on: boolean;
+            /** @enum {string} */
+            order: "mute";
+            who: string;
+        } | {
+            /** @enum {string} */
+            order: "pin";
+            who?: string | null;
+        } | {
+            camera?: string | null;
+            /** @enum {string} */
+            order: "show";
+            who?: string | null;
+        } | {
+            /** @enum {string} */
+            order: "remove";
+            who: string;
+        } | {
+            /** @enum {string} */
+            order: "end";
+        };
+        MeetingPerson: {
+            by: components["schemas"]["MeetingDevice"];
+            has_picture: boolean;
+            is_cut_off: boolean;
+            /** @description They have come by a link. */
+            is_guest: boolean;
+            /** @description By a host, or at their own page. */
+            is_muted: boolean;
+            is_speaking: boolean;
+            name: string;
+            site: string;
+            site_name: string;
+            /** @description How their sound takes part. */
+            state: components["schemas"]["ConferenceMemberState"];
+            /** @description What the conference calls them: a person's id, a number, or `guest-…`. */
+            who: string;
+        };
+        /** @enum {string} */
+        MeetingPictureKind: "person" | "screen" | "camera";
+        MeetingRequest: {
+            /** @description Whether the members' mobiles are sent links. By default they are. */
+            text_links?: boolean | null;
+        };
+        MeetingShown: {
+            /** @description A camera's or field unit's id. */
+            camera: string | null;
+            kind: components["schemas"]["MeetingPictureKind"];
+            name: string;
+            /** @description Whose screen it is. */
+            who: string | null;
+        };
+        /** @enum {string} */
+        MeetingSmsOutcome: "unknown" | "failed" | "sent";
+        MeetingSmsRequest: {
+            /** @description By default the mobile of the link's person, or the number that it was last sent to. */
+            to?: string | null;
+        };
+        MeetingSummary: {
+            /** @description Absent while it runs. */
+            ended_ms: number | null;
+            /** @description The id of its conference. */
+            id: string;
+            is_host: boolean;
+            is_invited: boolean;
+            /** @description People who are heard at this site. */
+            joined: number;
+            may_join: boolean;
+            /** @description What telephones dial. */
+            number: string;
+            opened: components["schemas"]["WrittenBy"];
+            /** @description The run of the plan or alarm that opened it. */
+            run: string | null;
+            /** @description Where its conference was opened. */
+            site: string;
+            title: string;
+            /** @description Guests in the lobby. Only hosts are told. */
+            waiting: number;
+        };
+        Meetings: {
+            /** @description Running ones first; among each the newest first. */
+            meetings: components["schemas"]["MeetingSummary"][];
+        };
         MemberAnswer: {
             addresses: string[];
             id: number;
@@ -2798,13 +3001,15 @@ export interface components {
              * @default null
              */
             confirm?: number | null;
-            /** @description People of the directory or numbers, 64 at most. */
+            /** @description People of the directory, numbers, radios or talk groups of this site, 64 at most. */
             members: string[];
             /**
              * @description Three digits, 500 to 599. `null`: a free one.
              * @default null
              */
             room?: string | null;
+            /** @description Opens it as a video meeting, which its opener chairs and which may begin without members. */
+            video?: boolean;
         };
         OpenItem: {
             entry: string | null;
@@ -3905,6 +4110,71 @@ export interface components {
             /** @description In an incident's timeline, the earlier time that an entry of the duty log states. People read it there; `at_ms` is when it was written. */
             stated_ms?: number;
         };
+        /** @enum {string} */
+        SeatPhase: "lobby" | "refused" | "in";
+        /** @description The most that each layer should send. At 0 it is switched off. */
+        SeatRates: {
+            large_kbit_s: number;
+            small_kbit_s: number;
+        };
+        SeatRequest: {
+            /** @description Only guests need it: 16 to 64 random characters that their browser keeps. */
+            device?: string | null;
+        };
+        SeatSending: {
+            camera: components["schemas"]["SeatRates"];
+            /** @description Present while the host shows this seat's screen. */
+            screen: components["schemas"]["SeatRates"] | null;
+        };
+        /**
+         * @description A seat's WebRTC sessions.
+         * @enum {string}
+         */
+        SeatSession: "line" | "slots" | "camera" | "screen";
+        SeatSlot: {
+            how: components["schemas"]["SlotShowing"];
+            kind: components["schemas"]["MeetingPictureKind"];
+            name: string;
+            /** @description Its place among the session's media. The large one is 0. */
+            slot: number;
+            who: string | null;
+            why: components["schemas"]["SlotReduction"] | null;
+        };
+        SeatState: {
+            /** @description The names of the sites that are not heard here. */
+            cut_off: string[];
+            /** @description Whether the person has a telephone that can be rung. */
+            has_telephone: boolean;
+            is_host: boolean;
+            /** @description By a host. */
+            is_muted: boolean;
+            line: components["schemas"]["LineState"];
+            name: string;
+            number: string;
+            /** @description Absent if nothing but `speaking` has changed about them since the version `after`. */
+            people: components["schemas"]["MeetingPerson"][] | null;
+            /** @description Only a seat that is `in` sees or hears anything. */
+            phase: components["schemas"]["SeatPhase"];
+            pinned: string | null;
+            seat: string;
+            send: components["schemas"]["SeatSending"];
+            shown: components["schemas"]["MeetingShown"] | null;
+            /** @description Those in use. */
+            slots: components["schemas"]["SeatSlot"][];
+            speaking: string[];
+            title: string;
+            version: number;
+            /** @description Guests in the lobby. Only hosts are told. */
+            waiting: number;
+            who: string;
+        };
+        /** @description What is switched on at a seat's page. */
+        SeatSwitches: {
+            camera: boolean;
+            microphone: boolean;
+            /** @description How many slots it can show now, the large one included: 0 to 9. */
+            tiles: number;
+        };
         /** @description Which numbers get a new password. */
         SecretsRequest: {
             /**
@@ -4179,6 +4449,14 @@ export interface components {
             rows: number[];
             sheet: string;
         };
+        /**
+         * @description Why a slot shows less than it could.
+         *     - `browser`: The browser cannot play its codec.
+         * @enum {string}
+         */
+        SlotReduction: "no_camera" | "satellite" | "bandwidth" | "cut_off" | "waiting" | "browser";
+        /** @enum {string} */
+        SlotShowing: "moving" | "still" | "sound";
         /** @description Twelve hours of one element, up to its newest good reading. */
         Sparkline: {
             element: components["schemas"]["Element"];
