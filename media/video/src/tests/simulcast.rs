@@ -64,15 +64,21 @@ async fn width(units: &mut PictureUnits) -> u16 {
     }
 }
 
-/// The sender sits at the centre. The office is on the ground, and the dam has 170 kbit/s.
-fn start(nodes: &Nodes, folder: &std::path::Path, tasks: &TaskTracker, stop: &CancellationToken) {
+/// The sender sits at the centre. The office is on the ground, and the dam behind a dish.
+fn start(
+    nodes: &Nodes,
+    dish_bps: u64,
+    folder: &std::path::Path,
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+) {
     let start = |node: NodeId| {
         let parts = VideoParts {
             cameras: Arc::new(|feed| {
                 let address = CameraAddress::Layer { camera: gates(), is_small: feed.is_second };
                 Some(CameraSource { site: site("centre"), receiver: None, address })
             }),
-            budget: Arc::new(|to| if to == DAM { 170_000 } else { 40_000_000 }),
+            budget: Arc::new(move |to| if to == DAM { dish_bps } else { 40_000_000 }),
             ..parts(node, nodes, workers(folder), 0)
         };
         (node, Videos::start(parts, tasks, stop.clone()).unwrap())
@@ -84,7 +90,7 @@ fn start(nodes: &Nodes, folder: &std::path::Path, tasks: &TaskTracker, stop: &Ca
 async fn layers_cross_unchanged_the_small_one_over_a_dish_and_in_place_of_a_paused_one() {
     let folder = tempfile::TempDir::new().unwrap();
     let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
-    start(&nodes, folder.path(), &tasks, &stop);
+    start(&nodes, 170_000, folder.path(), &tasks, &stop);
     let (all, (sends_large, large)) = (nodes.get().unwrap(), watch::channel(true));
     tasks.spawn(send(all[&CENTRE].clone(), large));
     let show = |is_small| {
@@ -107,6 +113,22 @@ async fn layers_cross_unchanged_the_small_one_over_a_dish_and_in_place_of_a_paus
     sends_large.send_replace(true);
     while width(&mut units[0]).await != LARGE {}
     assert!(all.values().all(|videos| videos.stats().transcodes == 0));
+    stop.cancel();
+    tasks.close();
+    within(tasks.wait()).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_dish_that_carries_no_layer_gets_stills() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
+    start(&nodes, 50_000, folder.path(), &tasks, &stop);
+    let all = nodes.get().unwrap();
+    tasks.spawn(send(all[&CENTRE].clone(), watch::channel(true).1));
+    let far = all[&DAM].watch(&gates());
+    let mut units = far.units();
+    let still = within(units.next()).await.unwrap();
+    assert_eq!((still.kind, &still.bytes[..2]), (UnitKind::Still, &[0xff, 0xd8][..]));
     stop.cancel();
     tasks.close();
     within(tasks.wait()).await;
