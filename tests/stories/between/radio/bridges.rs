@@ -57,3 +57,27 @@ async fn a_bridge_joins_groups_and_a_satellite_telephone_and_loops_are_refused()
     }
     net.sites.end()
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_conference_takes_a_group_and_a_radio_without_asking_them_for_its_key() -> Result<()> {
+    let dike = [rtp_radio("1190"), rtp_radio("1191")];
+    let members = [&dike[..], &[rtp_radio("5190"), telephone("1101")]].concat();
+    let mut net = Net::open(&[HQ, R3], &members, &group("1700", &[HQ], &dike, "")).await?;
+    net.listen("1700", &["1190", "1191"]).await?;
+    net.order(&HQ, "conference open 500 1700 5190 1101 --confirm 1").await?;
+    net.shows(&HQ, "conference show 500", |shown| shown["joined"] == 2).await?;
+    net.has("1101", 0, &RadioEvent::Connected).await?;
+    net.perform("1101", "pause 500, key 1").await?;
+    net.shows(&HQ, "conference show 500", |shown| shown["joined"] == 3).await?;
+    net.forget()?;
+
+    let all = ["1190", "1191", "5190", "1101"];
+    net.turn_by("1101", &format!("say {SYLLABLES}"), &all).await?;
+    for speaker in ["1190", "5190"] {
+        net.turn(speaker, &all).await?;
+    }
+    net.order(&HQ, "conference end 500").await?;
+    net.has("1101", 0, &RadioEvent::Ended).await?;
+    net.turn("1191", &["1190"]).await?;
+    net.sites.end()
+}
