@@ -13,6 +13,7 @@ pub(crate) const KEYS: &str = "按键 Keys
   c  切断或恢复云岭水库的卫星链路 / cut or restore Yunling's satellite link
   k  杀死领导节点，它稍后自动重启 / kill the leader; it is started again
   s  短信网关故障或恢复 / fail or restore the SMS gateways
+  v  预案召开视频会商，并给出入会链接 / a plan opens a video meeting; you get a link to it
   m  更多可试的命令 / more to try, by command
   h  再次显示本页 / this page again
   q  结束，同 Ctrl-C / end, as Ctrl-C does";
@@ -35,6 +36,7 @@ impl Switches {
             'c' => self.switch_link(stage).await?.to_owned(),
             'k' => kill_leader(stage).await?,
             's' => self.switch_sms(stage).await?.to_owned(),
+            'v' => crate::meeting::open(stage).await?,
             'm' => recipes(stage)?,
             _ => return Ok(None),
         }))

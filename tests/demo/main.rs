@@ -21,6 +21,7 @@ mod interactive;
 mod keyboard;
 mod keys;
 mod makers;
+mod meeting;
 mod node;
 mod outside;
 mod patrol;

@@ -55,10 +55,16 @@ async fn issue(cluster: &mut Cluster, edge: &Edge, minutes: u32) -> Result<(Stri
     Ok((both.0.to_owned(), both.1.to_owned()))
 }
 
-async fn as_guest(edge: &Edge, token: &str, route: &str, body: String) -> Result<(u16, Value)> {
+/// `route` is a method, and a path below headquarters' pages.
+pub(crate) async fn as_guest(
+    edge: &Edge,
+    token: &str,
+    route: &str,
+    body: String,
+) -> Result<(u16, Value)> {
     let (method, path) = route.split_once(' ').context("a method and a path")?;
     let (to, method) = (edge.ports.https, method.parse::<Method>()?);
-    let asked = request(method, &to.to_string(), &format!("/g/HQ/field/{path}"))
+    let asked = request(method, &to.to_string(), &format!("/g/HQ/{path}"))
         .header("authorization", format!("Bearer {token}"))
         .header("content-type", "application/json")
         .body(body.into())?;
@@ -70,7 +76,7 @@ async fn as_guest(edge: &Edge, token: &str, route: &str, body: String) -> Result
 
 async fn comes_to_open(edge: &Edge, token: &str) -> Result<Value> {
     eventually("the link opens the state", PATIENCE, async || {
-        let (status, state) = as_guest(edge, token, "GET state", String::new()).await?;
+        let (status, state) = as_guest(edge, token, "GET field/state", String::new()).await?;
         ensure!(status == 200 && state["name"] == "王堤", "{status} {state}");
         Ok(state)
     })
@@ -78,7 +84,8 @@ async fn comes_to_open(edge: &Edge, token: &str) -> Result<Value> {
 }
 
 async fn opens_nothing(edge: &Edge, token: &str, why: &str) -> Result<()> {
-    for route in ["GET state", "POST whip", "DELETE whip", "POST position"] {
+    for route in ["GET field/state", "POST field/whip", "DELETE field/whip", "POST field/position"]
+    {
         let (status, said) = as_guest(edge, token, route, String::new()).await?;
         let problem = format!("urn:weir:problem:field-link-{why}");
         ensure!(status == 401 && said["type"] == *problem, "{route}: {status} {said}");
@@ -86,15 +93,17 @@ async fn opens_nothing(edge: &Edge, token: &str, why: &str) -> Result<()> {
     Ok(())
 }
 
-async fn open(cluster: &mut Cluster, sms: &Sms) -> Result<Edge> {
+/// Founds hq1, with an edge and an SMS gateway.
+pub(crate) async fn found(cluster: &mut Cluster, sms: &Sms, entries: &str) -> Result<Edge> {
     let (free, folder) = (ports::free()?, cluster.folder().to_owned());
     let ports = EdgePorts { tunnel: free.sip, https: free.https, webrtc: free.webrtc };
     let mut edge = Edge::init(&folder.join("edge"), ports).await?;
     let mut hq1 = Node::new(&folder, Place { name: "hq1", site: "HQ" })?;
     let (token, directory) = (folder.join("sms.token"), folder.join("directory.toml"));
     std::fs::write(&token, "secret")?;
-    std::fs::write(&directory, DIRECTORY)?;
+    std::fs::write(&directory, entries)?;
     hq1.configure(&format!("[sms]\nurl = \"{}/messages\"\ntoken = {token:?}", sms.url()))?;
+    hq1.speaks_sip()?;
     hq1.configure(&edge.dial_table(ports.tunnel))?;
     hq1.command(&["init", "--profile", "lan"]).await?;
     edge.admit("HQ", &node_fingerprint(hq1.config()).await?, "")?;
@@ -103,7 +112,6 @@ async fn open(cluster: &mut Cluster, sms: &Sms) -> Result<Edge> {
     cluster.adopt(hq1);
     cluster.leader(&[]).await?;
     cluster.ask("hq1", &["apply", "-f", &directory.to_string_lossy()]).await?.ended_with(0)?;
-    cluster.join(Place { name: "r3", site: "R3" }, "learner").await?;
     Ok(edge)
 }
 
@@ -111,7 +119,8 @@ async fn open(cluster: &mut Cluster, sms: &Sms) -> Result<Edge> {
 async fn through_the_edge_an_expired_revoked_or_altered_link_opens_nothing() -> Result<()> {
     let mut cluster = Cluster::empty()?;
     let sms = Sms::start(&cluster.folder().join("gateway"), &Gateway::new("secret")).await?;
-    let edge = open(&mut cluster, &sms).await?;
+    let edge = found(&mut cluster, &sms, DIRECTORY).await?;
+    cluster.join(Place { name: "r3", site: "R3" }, "learner").await?;
     let (id, good) = issue(&mut cluster, &edge, 60).await?;
     let (gone, revoked) = issue(&mut cluster, &edge, 60).await?;
     let (_, brief) = issue(&mut cluster, &edge, 2).await?;
@@ -128,7 +137,7 @@ async fn through_the_edge_an_expired_revoked_or_altered_link_opens_nothing() -> 
     comes_to_open(&edge, &brief).await?;
     let now_ms = comes_to_open(&edge, &revoked).await?["now_ms"].clone();
     let position = json!({ "lat": 30.5, "lon": 114.25, "accuracy_m": 8, "at_ms": now_ms });
-    ensure!(as_guest(&edge, &good, "POST position", position.to_string()).await?.0 == 204);
+    ensure!(as_guest(&edge, &good, "POST field/position", position.to_string()).await?.0 == 204);
     ask(&mut cluster, &format!("field revoke {gone}")).await?;
     eventually("R3 sees the position, and that HQ has closed a link", PATIENCE, async || {
         let shown = ask(&mut cluster, &format!("field show {id}")).await?;

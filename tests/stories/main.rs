@@ -34,6 +34,7 @@ mod joining;
 mod kept;
 mod links;
 mod map_data;
+mod meeting;
 mod members;
 mod metrics;
 mod night;
