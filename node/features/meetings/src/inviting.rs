@@ -13,13 +13,16 @@ use weir_model::directory::Directory;
 use weir_model::id::{RecordId, RequestKey, SiteId};
 
 use crate::links::{Entrance, Invitee};
-use crate::rules::meeting::Meeting;
-use crate::rules::record::derived_id;
+use crate::rules::meeting::{Link, Meeting};
+use crate::rules::record::{SmsFate, SmsRecord, derived_id};
 use crate::state::Meetings;
 
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// An invitation that could not be sent for so long is left to the host.
 const INVITED_MS_MAX: u64 = 30 * 60_000;
+/// An SMS that has surely not left is tried again, since a link to the centre may come back.
+const TRIES_MAX: usize = 3;
+const RETRY_DELAY_MS: u64 = 60_000;
 const SMS_AT_ONCE_MAX: usize = 8;
 /// A mobile's number in China has so many digits, and begins with 1.
 const MOBILE_DIGITS: usize = 11;
@@ -55,6 +58,14 @@ fn invitation(meeting: &Meeting, who: &str, directory: &Directory) -> Option<Inv
     Some(Invitation { link, invitee, to })
 }
 
+fn awaits_sms(link: &Link<'_>) -> bool {
+    let has_failed = |sms: &SmsRecord| {
+        let is_old = sms.begun.as_ref().is_some_and(|one| wall().since(one.at) >= RETRY_DELAY_MS);
+        sms.fate.0 == SmsFate::Failed && is_old
+    };
+    link.record.sms.len() < TRIES_MAX && link.record.sms.values().all(has_failed)
+}
+
 impl Meetings {
     /// Returns whether nothing is left to try again.
     async fn invite(&self, meeting: &Meeting) -> bool {
@@ -66,9 +77,9 @@ impl Meetings {
         let asked = asked.filter(|(_, at)| at.is_some_and(|at| wall().since(at) < INVITED_MS_MAX));
         // A link that the site's other node issued and did not send cannot be sent from here.
         let is_due = |one: &Invitation| {
-            meeting.link(one.link).is_none_or(|link| {
-                link.record.sms.is_empty() && self.token(meeting, &link).is_some()
-            })
+            meeting
+                .link(one.link)
+                .is_none_or(|link| awaits_sms(&link) && self.token(meeting, &link).is_some())
         };
         let due = asked.filter_map(|(who, _)| invitation(meeting, who, &directory)).filter(is_due);
         let due: Vec<_> = due.collect();
@@ -107,6 +118,8 @@ impl Meetings {
         entrance: &Entrance,
     ) -> Result<(), Problem> {
         self.issue(meeting.id(), link, invitee, entrance, None).await?;
-        self.text(meeting.id(), link, to, RequestKey(link.0), None).await
+        let tries = meeting.link(link).map_or(0, |link| link.record.sms.len());
+        let key = RequestKey(derived_id(&[b"roster SMS", &link.0, tries.to_string().as_bytes()]).0);
+        self.text(meeting.id(), link, to, key, None).await
     }
 }

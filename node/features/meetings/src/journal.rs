@@ -5,7 +5,7 @@ use weir_core::records::kind::{AfterLostDisk, Declaration, RecordKind};
 use weir_core::records::searched::{EventRole, FactKind, Searched};
 use weir_model::cluster::refusal::BilingualText;
 
-use crate::rules::record::{MeetingEntry, MeetingEvent, MeetingRecord, SmsFate, text_of};
+use crate::rules::record::{MeetingEntry, MeetingEvent, MeetingRecord, Ruling, SmsFate, text_of};
 use crate::rules::scene::Sent;
 
 pub(crate) const RECORDS: &[RecordKind] = &[&MEETING];
@@ -50,8 +50,11 @@ fn deed(entry: &MeetingEntry, about: &Context<'_>, who: &BilingualText) -> Bilin
             (format!("现有 {count} 个站点参加"), format!("{count} sites take part now"))
         }
         MeetingEvent::Invited { .. } => (format!("邀请 {count} 人"), format!("{count} invited")),
-        MeetingEvent::Judged { is_refused: false, .. } => {
+        MeetingEvent::Judged { ruling: Ruling::Admitted, .. } => {
             (format!("{zh}准许 {name} 入会"), format!("{en} admits {name}"))
+        }
+        MeetingEvent::Judged { ruling: Ruling::Removed, .. } => {
+            (format!("{zh}将 {name} 移出会商"), format!("{en} removes {name}"))
         }
         MeetingEvent::Judged { .. } => {
             (format!("{zh}不准 {name} 参会"), format!("{en} shuts {name} out"))

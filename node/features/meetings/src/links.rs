@@ -21,7 +21,7 @@ use crate::state::Meetings;
 /// A site that never hears of the meeting's end must not admit its links for ever.
 const LINK_MS_MAX: u64 = 24 * 3_600_000;
 const LINKS_MAX: usize = 256;
-const SMS_PER_LINK_MAX: usize = 5;
+const SMS_PER_LINK_MAX: usize = 10;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct MeetingSms(LinkSms);

@@ -17,7 +17,7 @@ use crate::problems;
 use crate::rules::meeting::{Meeting, MeetingChange, stamp_after};
 use crate::rules::notice::SeatPhase;
 use crate::rules::people::{Gathering, member};
-use crate::rules::record::{MeetingEvent, PassId, console_pass};
+use crate::rules::record::{MeetingEvent, PassHolder, PassId, Ruling, console_pass};
 use crate::rules::scene::Picture;
 use crate::state::Meetings;
 
@@ -51,32 +51,35 @@ pub(crate) enum MeetingOrder {
     End {},
 }
 
-fn verdict(all: &Gathering<'_>, pass: PassId, name: &str, is_refused: bool) -> Vec<MeetingChange> {
-    let known = all.meeting.record.verdicts.get(&pass);
-    if known.is_some_and(|known| known.is_refused == is_refused) {
-        return Vec::new();
-    }
+fn verdict(all: &Gathering<'_>, holder: PassHolder, who: &str, ruling: Ruling) -> MeetingChange {
+    let known = all.meeting.record.verdicts.get(&holder.pass);
     let stamp = stamp_after(known.map_or(WallMs(0), |known| known.stamp), wall());
-    let event = MeetingEvent::Judged { pass, stamp, is_refused };
+    let name = known.map_or_else(|| all.name(who), |known| known.name.clone());
     // A link opens only one site, but a console's user may come to any.
-    let seat = all.seats.iter().find(|seat| seat.note.pass() == pass);
-    vec![match seat.filter(|seat| seat.note.guest.is_some()) {
-        Some(seat) => all.meeting.to_some(event, &[name], [seat.site], all.directory),
-        None => all.meeting.to_all(event, &[name], all.directory),
-    }]
+    let site = holder.link.map(|_| holder.site.clone());
+    let event = MeetingEvent::Judged { holder, stamp, ruling };
+    match site {
+        Some(site) => all.meeting.to_some(event, &[&name, who], [&site], all.directory),
+        None => all.meeting.to_all(event, &[&name, who], all.directory),
+    }
 }
 
-fn judge(all: &Gathering<'_>, pass: PassId, is_refused: bool) -> Changes {
+/// Somebody who was refused can be admitted after all, also when their page has closed.
+fn judge(all: &Gathering<'_>, pass: PassId, ruling: Ruling) -> Changes {
+    let known = all.meeting.record.verdicts.get(&pass);
     let seat = all.seats.iter().find(|seat| seat.note.pass() == pass);
-    let who = &seat.ok_or_else(|| problems::not_there(&pass.to_string()))?.note.who;
-    let name = all.name(who);
-    if !is_refused && all.view.is_some_and(|view| view.removed.contains(who)) {
+    let found = seat.map(|seat| (seat.holder(), &seat.note.who));
+    let found = found.or(known.map(|known| (known.holder.clone(), &known.who)));
+    let (holder, who) = found.ok_or_else(|| problems::not_there(&pass.to_string()))?;
+    if ruling == Ruling::Admitted && all.is_removed(who) {
+        let name = all.name(who);
         return Err(problems::not_now(text!(
-            "{name} 已被移出会商；请先重新邀请，或签发新的链接",
-            "{name} was removed from the conference; invite them again, or issue a new link"
+            "{name} 已被移出会商；请先重新邀请，外部来宾请签发新的链接",
+            "{name} was removed; invite them again, or give an outsider a new link"
         )));
     }
-    Ok(verdict(all, pass, &name, is_refused))
+    let is_news = known.is_none_or(|known| known.ruling != ruling);
+    Ok(Vec::from_iter(is_news.then(|| verdict(all, holder, who, ruling))))
 }
 
 /// Returns their name.
@@ -88,14 +91,21 @@ fn present(all: &Gathering<'_>, who: &str) -> Result<String, Problem> {
     }
 }
 
+/// The conference keeps out its members. Somebody who only watches is none, and is refused.
 fn remove(all: &Gathering<'_>, who: &str) -> Changes {
-    let name = present(all, who)?;
-    let seats = all.seats.iter().filter(|seat| seat.note.who == who);
-    let mut passes: BTreeSet<_> = seats.map(|seat| seat.note.pass()).collect();
-    if passes.is_empty() {
-        passes.insert(console_pass(who));
+    present(all, who)?;
+    let member = member(all.view, who);
+    let seats = all.in_phase(SeatPhase::In).filter(|seat| seat.note.who == who);
+    let mut holders: BTreeSet<_> = seats.map(|seat| seat.holder()).collect();
+    if let Some(member) = member.filter(|_| holders.is_empty()) {
+        holders.insert(PassHolder {
+            pass: console_pass(who),
+            link: None,
+            site: member.site.clone(),
+        });
     }
-    Ok(passes.into_iter().flat_map(|pass| verdict(all, pass, &name, true)).collect())
+    let ruling = if member.is_some() { Ruling::Removed } else { Ruling::Refused };
+    Ok(holders.into_iter().map(|holder| verdict(all, holder, who, ruling)).collect())
 }
 
 fn pin(all: &Gathering<'_>, who: Option<&str>) -> Changes {
@@ -152,8 +162,12 @@ impl Meetings {
 
     fn changes(&self, meeting: &Meeting, order: &MeetingOrder) -> Changes {
         match order {
-            MeetingOrder::Admit { guest } => self.gather(meeting, |all| judge(all, *guest, false)),
-            MeetingOrder::Refuse { guest } => self.gather(meeting, |all| judge(all, *guest, true)),
+            MeetingOrder::Admit { guest } => {
+                self.gather(meeting, |all| judge(all, *guest, Ruling::Admitted))
+            }
+            MeetingOrder::Refuse { guest } => {
+                self.gather(meeting, |all| judge(all, *guest, Ruling::Refused))
+            }
             MeetingOrder::Mute { who, .. } => {
                 self.gather(meeting, |all| present(all, who)).map(|_| Vec::new())
             }

@@ -115,6 +115,7 @@ pub(crate) struct SeatNews {
     pub(crate) people: Arc<Vec<MeetingPerson>>,
     /// The version with which they last changed.
     pub(crate) people_version: u64,
+    pub(crate) told: Instant,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::time::Instant;
 use weir_core::clock_and_random::wall;
 use weir_core::wakeup::next_tick;
 use weir_media::conference::ConferenceView;
@@ -25,6 +26,9 @@ use crate::state::{Meetings, lock};
 use crate::telling::Teller;
 
 const STAGE_INTERVAL: Duration = Duration::from_millis(100);
+/// Each change costs each page a request, and an edge limits those of one address. So who speaks
+/// is told no more often than this, unless a slot changes too.
+const SPEAKING_INTERVAL: Duration = Duration::from_millis(500);
 /// A seat lapses so long after its page last asked.
 const SEAT_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -223,7 +227,6 @@ fn sources_of(room: &Room, own: &SiteId) -> Vec<SeatSource> {
             id: seat.id.source(sent),
             site: seat.site.clone(),
             sent,
-            is_open: true,
         }));
     }
     sources
@@ -281,13 +284,19 @@ fn publish(seat: &Seat, mut state: SeatState, people: Option<&Arc<Vec<MeetingPer
             people.map_or(old.people.is_empty(), |people| Arc::ptr_eq(people, &old.people))
         };
         let same_people = news.as_ref().filter(has_them);
-        if same_people.is_some_and(|old| old.state == state) {
+        let is_known = |old: &SeatNews| match old.told.elapsed() < SPEAKING_INTERVAL {
+            true => {
+                old.state == SeatState { speaking: old.state.speaking.clone(), ..state.clone() }
+            }
+            false => old.state == state,
+        };
+        if same_people.is_some_and(is_known) {
             return false;
         }
         state.version += 1;
         let people_version = same_people.map_or(state.version, |old| old.people_version);
         let people = people.cloned().unwrap_or_default();
-        *news = Some(SeatNews { state, people, people_version });
+        *news = Some(SeatNews { state, people, people_version, told: Instant::now() });
         true
     });
 }

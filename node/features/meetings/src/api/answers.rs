@@ -16,7 +16,8 @@ use crate::rules::meeting::{Link, LinkState, Meeting};
 use crate::rules::notice::SeatPhase;
 use crate::rules::people::{Gathering, MeetingPerson, attended, mark_speaking};
 use crate::rules::record::{
-    MeetingEntry, MeetingEvent, MeetingRecord, PassId, SmsFate, SmsRecord, record_id, text_of,
+    MeetingEntry, MeetingEvent, MeetingRecord, PassHolder, PassId, Ruling, SmsFate, SmsRecord,
+    record_id, text_of,
 };
 use crate::rules::rights::Standing;
 use crate::rules::scene::Sent;
@@ -61,7 +62,7 @@ pub(crate) struct MeetingAnswer {
     pub(crate) people: Vec<MeetingPerson>,
     /// Only hosts are told.
     pub(crate) lobby: Vec<MeetingGuest>,
-    /// Refused or removed, with their page still open. Only hosts are told.
+    /// Those who can be admitted after all. Only hosts are told.
     pub(crate) refused: Vec<MeetingGuest>,
     pub(crate) pinned: Option<String>,
     pub(crate) shown: Option<MeetingShown>,
@@ -152,14 +153,20 @@ fn footage(entry: &MeetingEntry) -> Option<MeetingFootage> {
     Some(MeetingFootage { source, site, who, name, kind, began_ms: entry.at.0 })
 }
 
-fn guests(all: &Gathering<'_>, phase: SeatPhase) -> Vec<MeetingGuest> {
-    let guests = all.in_phase(phase).map(|seat| MeetingGuest {
-        guest: seat.note.pass(),
-        link: seat.note.guest.as_ref().map(|guest| guest.link),
-        name: all.name(&seat.note.who),
-        site: seat.site.clone(),
-    });
-    guests.collect()
+impl MeetingGuest {
+    fn new(PassHolder { pass, link, site }: PassHolder, name: String) -> Self {
+        Self { guest: pass, link, name, site }
+    }
+}
+
+/// Those who wait, and those who were refused.
+fn guests(all: &Gathering<'_>) -> [Vec<MeetingGuest>; 2] {
+    let waiting = all.in_phase(SeatPhase::Lobby);
+    let refused = all.meeting.record.verdicts.values().filter(|one| one.ruling == Ruling::Refused);
+    [
+        waiting.map(|seat| MeetingGuest::new(seat.holder(), all.name(&seat.note.who))).collect(),
+        refused.map(|one| MeetingGuest::new(one.holder.clone(), one.name.clone())).collect(),
+    ]
 }
 
 fn attendees(all: &Gathering<'_>) -> Vec<MeetingAttendee> {
@@ -217,12 +224,12 @@ impl Meetings {
         Ok(self.gather(meeting, |all| {
             let mut people = all.people();
             mark_speaking(&mut people, &all.speaking());
-            let guests = |phase| if standing.is_host { guests(all, phase) } else { Vec::new() };
+            let [lobby, refused] = if standing.is_host { guests(all) } else { Default::default() };
             MeetingAnswer {
                 summary,
                 people,
-                lobby: guests(SeatPhase::Lobby),
-                refused: guests(SeatPhase::Refused),
+                lobby,
+                refused,
                 pinned: record.pin.who.clone(),
                 shown: MeetingShown::of(&record.presentation),
                 cut_off: all.cut_off(),

@@ -57,8 +57,7 @@ impl Lanes {
     }
 
     /// Replaces the sources of all meetings at all sites. Those of this site are recorded.
-    pub(crate) fn set_sources(&self, mut sources: Vec<SeatSource>) {
-        sources.retain(|one| one.is_open);
+    pub(crate) fn set_sources(&self, sources: Vec<SeatSource>) {
         let screens = sources.iter().filter(|one| one.sent == Sent::Screen);
         *lock(&self.screens) = screens.map(|one| one.id.clone()).collect();
         self.video.set_seat_sources(sources.into_iter().map(|one| (one.id, one.site)).collect());

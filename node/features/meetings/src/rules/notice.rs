@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_model::id::{ConferenceId, Hash, RecordId};
 
-use super::record::{PassId, Verdict, console_pass};
+use super::record::{PassId, Ruling, Verdict, console_pass};
 use super::scene::SeatId;
 
 /// Seats of one node, those in lobbies included.
@@ -23,9 +23,10 @@ pub(crate) enum SeatPhase {
 impl SeatPhase {
     /// `is_removed`: the conference has put the seat's person out.
     pub(crate) fn of(is_guest: bool, verdict: Option<&Verdict>, is_removed: bool) -> Self {
-        match verdict {
-            None if is_guest => Self::Lobby,
-            Some(Verdict { is_refused: true, .. }) => Self::Refused,
+        match verdict.map(|verdict| verdict.ruling) {
+            Some(Ruling::Refused) => Self::Refused,
+            Some(Ruling::Removed) if is_removed => Self::Refused,
+            None | Some(Ruling::Removed) if is_guest => Self::Lobby,
             _ if is_removed => Self::Refused,
             _ => Self::In,
         }

@@ -11,6 +11,7 @@ use weir_model::id::SiteId;
 
 use super::meeting::Meeting;
 use super::notice::{SeatNote, SeatPhase};
+use super::record::PassHolder;
 use super::scene::{Picture, Present, Scene, SeatId, Sent, Shown};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -49,6 +50,11 @@ pub(crate) struct SiteSeat<'a> {
 }
 
 impl SiteSeat<'_> {
+    pub(crate) fn holder(&self) -> PassHolder {
+        let link = self.note.guest.as_ref().map(|guest| guest.link);
+        PassHolder { pass: self.note.pass(), link, site: self.site.clone() }
+    }
+
     fn picture(&self, sent: Sent) -> Option<Picture> {
         let sends = if sent == Sent::Camera { self.note.has_camera } else { self.note.has_screen };
         sends.then(|| Picture { source: self.id.source(sent), site: self.site.clone() })
@@ -114,6 +120,10 @@ impl<'a> Gathering<'a> {
 
     pub(crate) fn in_phase(&self, phase: SeatPhase) -> impl Iterator<Item = &SiteSeat<'a>> {
         self.seats.iter().filter(move |seat| seat.note.phase == phase)
+    }
+
+    pub(crate) fn is_removed(&self, who: &str) -> bool {
+        self.view.is_some_and(|view| view.removed.contains(who))
     }
 
     fn is_cut_off(&self, site: &SiteId) -> bool {

@@ -108,10 +108,11 @@ pub(crate) enum MeetingEvent {
     Revoked {
         link: RecordId,
     },
+    /// The further texts are the name and the member.
     Judged {
-        pass: PassId,
+        holder: PassHolder,
         stamp: WallMs,
-        is_refused: bool,
+        ruling: Ruling,
     },
     /// The further texts are the name and the member; both are empty for nobody.
     Pinned {
@@ -152,11 +153,32 @@ pub(crate) struct LinkRecord {
     pub(crate) sms: BTreeMap<RequestKey, SmsRecord>,
 }
 
-/// Of two with the same stamp the refusal stands.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+/// Of two with the same stamp the sterner one stands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Ruling {
+    Admitted,
+    /// With their removal from the conference. It lapses when they are invited again.
+    Removed,
+    Refused,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct PassHolder {
+    pub(crate) pass: PassId,
+    /// `None`: it is a console's pass.
+    pub(crate) link: Option<RecordId>,
+    /// Where they were when they were judged.
+    pub(crate) site: SiteId,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Verdict {
     pub(crate) stamp: WallMs,
-    pub(crate) is_refused: bool,
+    pub(crate) ruling: Ruling,
+    pub(crate) holder: PassHolder,
+    pub(crate) name: String,
+    pub(crate) who: String,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -247,8 +269,9 @@ impl RecordState for MeetingRecord {
                 raise(&mut self.link(link).sms.entry(key).or_default().fate, (fate, text(3)));
             }
             MeetingEvent::Revoked { link } => self.link(link).is_revoked = true,
-            MeetingEvent::Judged { pass, stamp, is_refused } => {
-                raise(self.verdicts.entry(pass).or_default(), Verdict { stamp, is_refused });
+            MeetingEvent::Judged { holder, stamp, ruling } => {
+                let new = Verdict { stamp, ruling, holder, name: text(1), who: text(2) };
+                raise(self.verdicts.entry(new.holder.pass).or_insert_with(|| new.clone()), new);
             }
             MeetingEvent::Pinned { stamp } => raise(&mut self.pin, Pin { stamp, who: named(2) }),
             MeetingEvent::Shown { stamp, camera } => {

@@ -90,8 +90,6 @@ pub(crate) struct SeatSource {
     pub(crate) id: CameraId,
     pub(crate) site: SiteId,
     pub(crate) sent: Sent,
-    /// Whether it may send now.
-    pub(crate) is_open: bool,
 }
 
 /// The most that each layer should send. At 0 it is switched off.

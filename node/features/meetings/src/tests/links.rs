@@ -63,7 +63,7 @@ fn a_meeting_ends_with_its_conference_and_stays_on_the_record() {
 }
 
 #[test]
-fn each_mobile_of_the_roster_gets_one_link_and_one_try() {
+fn each_mobile_of_the_roster_gets_one_link_and_an_sms_that_has_not_left_is_tried_again() {
     let roster = ["commander", "mayor", "13900000001", "02788880000", "1104"];
     let bench = Bench::start_with("console_url = 'https://hq.example'", &roster);
     let links = || bench.shown()["links"].as_array().unwrap().clone();
@@ -84,6 +84,12 @@ fn each_mobile_of_the_roster_gets_one_link_and_one_try() {
         .collect();
     sent.sort();
     assert_eq!(sent, ["13800000007 王镇长", "13900000001 尾号0001", "13900000002 尾号0002"]);
+
+    for tries in [2, 3] {
+        bench.rig.advance(Duration::from_secs(61));
+        let has_failed = |link: &Value| link["texts"][tries - 1]["outcome"] == "failed";
+        bench.rig.until("they are tried again", || links().iter().all(has_failed));
+    }
 }
 
 #[test]

@@ -12,7 +12,9 @@ use super::conference;
 use crate::links::MeetingSms;
 use crate::rules::meeting::{Meeting, stamp_after};
 use crate::rules::notice::{SeatNote, SeatNotes, SeatPhase, SeatsNotice, SeatsReceipt};
-use crate::rules::record::{MeetingEntry, MeetingEvent, MeetingRecord, MeetingTerms};
+use crate::rules::record::{
+    MeetingEntry, MeetingEvent, MeetingRecord, MeetingTerms, PassHolder, Ruling, Verdict,
+};
 use crate::rules::rights::Standing;
 use crate::rules::scene::SeatId;
 
@@ -99,6 +101,18 @@ fn a_half_that_is_cut_off_from_the_root_is_hosted_by_its_own_officer() {
 }
 
 #[test]
+fn a_removal_lapses_with_a_new_invitation_and_a_guest_then_waits_again() {
+    let holder = PassHolder { pass: PASS, link: None, site: site("HQ") };
+    let (name, who) = Default::default();
+    let removal = Verdict { stamp: WallMs(1), ruling: Ruling::Removed, holder, name, who };
+    let phases = |is_removed| {
+        [false, true].map(|is_guest| SeatPhase::of(is_guest, Some(&removal), is_removed))
+    };
+    assert_eq!(phases(true), [SeatPhase::Refused; 2]);
+    assert_eq!(phases(false), [SeatPhase::In, SeatPhase::Lobby]);
+}
+
+#[test]
 fn messages_read_as_they_were_written() {
     check("seats-notice", encode::<SeatsNotice>, decode);
     check("seats-receipt", encode::<SeatsReceipt>, decode);
@@ -128,16 +142,17 @@ fn seats() -> impl Strategy<Value = SeatNotes> {
 proptest! {
     #[test]
     fn both_halves_agree_after_a_cut(order in Just(Vec::from_iter(0..9_usize)).prop_shuffle()) {
-        let judged = |stamp, is_refused| {
-            MeetingEvent::Judged { pass: PASS, stamp: WallMs(stamp), is_refused }
+        let holder = PassHolder { pass: PASS, link: None, site: site("R3") };
+        let judged = |ruling| {
+            MeetingEvent::Judged { holder: holder.clone(), stamp: WallMs(7), ruling }
         };
         let all = [
             opened("R3", 2),
             opened("HQ", 1),
             pinned("HQ", WallMs(5), "chief"),
             pinned("R3", WallMs(6), "r3.officer"),
-            entry("HQ", 7, judged(7, true), &[]),
-            entry("R3", 7, judged(7, false), &[]),
+            entry("HQ", 7, judged(Ruling::Refused), &[]),
+            entry("R3", 7, judged(Ruling::Admitted), &[]),
             entry("R3", 8, MeetingEvent::Revoked { link: PASS }, &[]),
             entry("HQ", 9, MeetingEvent::Ended, &["chief"]),
             entry("R3", 9, MeetingEvent::Ended, &["r3.officer"]),
@@ -146,7 +161,7 @@ proptest! {
         prop_assert_eq!(&shuffled.record, &meeting(all).record);
         prop_assert_eq!(shuffled.terms.opened, WallMs(1));
         prop_assert_eq!(shuffled.record.pin.who.as_deref(), Some("r3.officer"));
-        prop_assert!(shuffled.record.verdicts[&PASS].is_refused);
+        prop_assert_eq!(shuffled.record.verdicts[&PASS].ruling, Ruling::Refused);
         prop_assert_eq!(shuffled.record.attended.len(), 2);
     }
 

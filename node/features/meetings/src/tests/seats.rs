@@ -11,6 +11,7 @@ use weir_model::id::{ConferenceId, RecordId};
 use super::{Bench, DEVICE, MEETING, member};
 use crate::api::PATH;
 use crate::rules::notice::{GuestNote, SeatNote, SeatNotes, SeatPhase, SeatsNotice, SeatsReceipt};
+use crate::rules::record::Ruling;
 use crate::rules::scene::SeatId;
 
 fn column(rows: &Value, key: &str) -> Value {
@@ -178,6 +179,10 @@ fn a_host_pins_asks_for_a_screen_and_puts_out_somebody_who_only_watches() {
     bench.order(json!({ "order": "remove", "who": "hq.officer" }));
     let again = officer.get(&bench.sit("hq.officer")).unwrap();
     assert_eq!([&again["phase"], &again["people"]], [&json!("refused"), &json!([])]);
+
+    officer.delete(&format!("{MEETING}/seats/{}", again["seat"].as_str().unwrap())).unwrap();
+    bench.order(json!({ "order": "admit", "guest": bench.shown()["refused"][0]["guest"] }));
+    assert_eq!(officer.get(&bench.sit("hq.officer")).unwrap()["phase"], "in");
 }
 
 #[test]
@@ -208,7 +213,7 @@ fn another_sites_guests_wait_in_the_lobby_and_are_marked_while_it_is_cut_off() {
 
     let sites = || bench.rig.block_on(bench.meetings.current(ConferenceId(7))).unwrap();
     bench.rig.until("R3 is told", || sites().record.sites.contains("R3"));
-    assert!(!sites().record.verdicts[&pass].is_refused);
+    assert_eq!(sites().record.verdicts[&pass].ruling, Ruling::Admitted);
     bench.rig.advance(Duration::from_secs(36));
     bench.rig.until("its seats are gone", || bench.shown()["people"][1]["has_picture"] == false);
 }
