@@ -178,7 +178,7 @@ test('a seat outlasts an outage, is taken anew after a lapse, and yields to anot
   ]);
   assert.deepEqual(asked, [
     'POST /m/seats', 'GET /m/seats/a?after=1', 'GET /m/seats/a?after=2', 'GET /m/seats/a',
-    'POST /m/seats', 'GET /m/seats/b?after=1', 'DELETE /m/seats/b',
+    'POST /m/seats', 'GET /m/seats/b?after=1',
   ]);
   assert.equal(ending, 'replaced');
 });

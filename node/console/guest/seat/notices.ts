@@ -112,7 +112,7 @@ function aboutSound(facts: SeatFacts, state: SeatState): Notice[] {
 function aboutPictures(facts: SeatFacts, state: SeatState): Notice[] {
   if (state.phase !== 'in' || soundOf(facts) === 'blocked') return [];
   if (facts.slots.isBlocked) return [advised('picturesBlocked', whyBlocked(facts.slots))];
-  if (facts.camera.state !== 'on') return [];
+  if (['off', 'unusable'].includes(facts.camera.state)) return [];
   const { large_kbit_s, small_kbit_s } = state.send.camera;
   if (large_kbit_s + small_kbit_s === 0) return [plain('narrow')];
   return facts.isUnsent ? [plain('unsent')] : [];

@@ -123,7 +123,7 @@ export class Presence {
       const ending = endingOf(answer);
       const hasLapsed = problemOf(answer)?.name === 'seat-unknown';
       this.failure = hasLapsed ? null : failureOf(answer);
-      if (hasLapsed) this.seat = null;
+      if (hasLapsed || ending) this.seat = null;
       if (ending) return this.end(ending);
     }
     this.onChange();

@@ -57,6 +57,7 @@ export class Seat {
   private tiles = SLOTS;
   private call: { atMs: number; failure: Words | null } | null = null;
   private sentAtMs = 0;
+  private isUnsent = false;
   private shown = '';
 
   constructor(private readonly options: SeatOptions) {
@@ -220,15 +221,29 @@ export class Seat {
     this.cameraSender.follow(camera.track, isIn && isFilming ? state.send.camera : null);
     this.screenSender.follow(this.screen.track, this.screen.track && state.send.screen);
     this.stills.follow(state.slots);
-    const isDue = isIn && camera.track !== null && this.presence.isReached;
-    const self = selfIn(state);
-    if (!isDue || self?.state !== 'joined' || self.has_picture) this.sentAtMs = performance.now();
+    this.watchCamera(state, isIn && isFilming);
     this.presence.tell({
       // A mobile in a pocket, or with another app in front, mutes its camera.
       camera: isFilming && !camera.track?.muted,
       microphone: this.carrier === 'telephone' || Boolean(microphone.track?.enabled),
       tiles: document.hidden || !hasWebRtc() ? 0 : this.tiles,
     });
+  }
+
+  /** Some cameras stop giving frames and say nothing. Only the node can tell. */
+  private watchCamera(state: SeatState, isFilming: boolean) {
+    const [self, nowMs] = [selfIn(state), performance.now()];
+    const { large_kbit_s, small_kbit_s } = state.send.camera;
+    const isDue = isFilming && large_kbit_s + small_kbit_s > 0 && self?.state === 'joined';
+    if (!isDue || self.has_picture || !this.presence.isReached || document.hidden) {
+      [this.isUnsent, this.sentAtMs] = [false, nowMs];
+    } else if (!this.devices.camera.track) this.sentAtMs = nowMs;
+    else if (nowMs - this.sentAtMs > UNSENT_DELAY_MS) {
+      [this.isUnsent, this.sentAtMs] = [true, nowMs];
+      if (!this.cameraSender.session.facts.isConnected) return;
+      this.devices.camera.close();
+      this.cameraSender.session.fail();
+    }
   }
 
   private close() {
@@ -261,7 +276,7 @@ export class Seat {
       isAsking: devices.isAsking,
       line: this.line.session.facts,
       slots: this.slots.session.facts,
-      isUnsent: performance.now() - this.sentAtMs > UNSENT_DELAY_MS,
+      isUnsent: this.isUnsent,
       screen: {
         isCaptured: screen.track !== null,
         isSupported: screen.isSupported,

@@ -66,7 +66,7 @@ export class Session {
     if (this.connectedAtMs === null) this.failures += 1;
     this.retryAtMs = performance.now() + retryDelayMs(this.failures, Math.random());
     this.close();
-    this.presence.refresh();
+    if (this.presence.isFresh) this.presence.refresh();
   }
 
   private isClosed(peer: RTCPeerConnection) {
