@@ -120,8 +120,7 @@ async fn opens_nothing(edge: &Edge, token: &str, why: &str) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_alarm_rings_the_roster_and_texts_a_link_that_lasts_as_long_as_the_meeting() -> Result<()>
-{
+async fn an_alarm_rings_the_roster_and_texts_a_link_that_ends_with_the_meeting() -> Result<()> {
     let mut cluster = Cluster::empty()?;
     let sms = Sms::start(&cluster.folder().join("gateway"), &Gateway::new("secret")).await?;
     let edge = found(&mut cluster, &sms, DIRECTORY).await?;

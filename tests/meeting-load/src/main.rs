@@ -2,7 +2,7 @@
 //! films that were encoded before, and count the whole frames that come. Whoever starts this
 //! program carries their offers and answers, as one JSON object a line; each order is answered.
 //!
-//! `seats OWN-ADDRESS`
+//! `meeting-load OWN-ADDRESS`
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -23,7 +23,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::sleep_until;
+use tokio::time::timeout_at;
 
 /// A browser makes no key frames more often than this, however often it is asked.
 const KEY_FRAME_INTERVAL_MIN: Duration = Duration::from_millis(300);
@@ -89,18 +89,14 @@ impl Session {
         loop {
             let due = self.drain().await?;
             let due = self.next_sender().map_or(due, |(at, _)| at.min(due));
-            tokio::select! {
-                biased;
-                got = self.socket.recv_from(&mut datagram) => {
-                    let (length, source) = got?;
-                    let receive =
-                        Receive::new(Protocol::Udp, source, destination, &datagram[..length])?;
-                    self.rtc.handle_input(Input::Receive(Instant::now(), receive))?;
-                }
-                () = sleep_until(due.into()) => {
-                    self.send_frame()?;
-                    self.rtc.handle_input(Input::Timeout(Instant::now()))?;
-                }
+            if let Ok(got) = timeout_at(due.into(), self.socket.recv_from(&mut datagram)).await {
+                let (length, source) = got?;
+                let receive =
+                    Receive::new(Protocol::Udp, source, destination, &datagram[..length])?;
+                self.rtc.handle_input(Input::Receive(Instant::now(), receive))?;
+            } else {
+                self.send_frame()?;
+                self.rtc.handle_input(Input::Timeout(Instant::now()))?;
             }
         }
     }
@@ -242,7 +238,7 @@ impl Seats {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<()> {
-    let address = std::env::args().nth(1).context("seats OWN-ADDRESS")?.parse()?;
+    let address = std::env::args().nth(1).context("meeting-load OWN-ADDRESS")?.parse()?;
     let (mut seats, mut output) = (Seats::default(), tokio::io::stdout());
     let mut orders = BufReader::new(tokio::io::stdin()).lines();
     loop {
