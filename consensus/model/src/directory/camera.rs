@@ -71,6 +71,9 @@ pub struct CameraSettings {
     /// Its channel of GB/T 28181 has a loudspeaker.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub talks: bool,
+    /// A plan's `$SITE*` leaves it out.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub named_only: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub presets: Vec<CameraPreset>,
 }

@@ -122,7 +122,7 @@ pub(super) type Crowded<'d> = Option<(&'d SiteId, usize)>;
 impl Directory {
     pub(super) fn most_cameras(&self) -> Crowded<'_> {
         let mut sites = std::collections::BTreeMap::<&SiteId, usize>::new();
-        for camera in self.cameras.values() {
+        for camera in self.usual_cameras() {
             *sites.entry(&camera.site).or_default() += 1;
         }
         sites.into_iter().max_by_key(|(_, cameras)| *cameras)
@@ -149,8 +149,8 @@ impl Directory {
                         TooMany,
                         "站点 {site} 有 {there} 台摄像机，一个步骤最多调看 {most} 台",
                         "site {site} has {there} cameras; one step pulls {most} at most",
-                        "写出要看的摄像机，或分成几个步骤",
-                        "name the cameras that matter, or pull them in several steps",
+                        "在预案中写出要看的摄像机，或为次要的摄像机勾选“预案写明时才调看”（named_only）",
+                        "name the cameras that matter in the plan, or set named_only for the others",
                     );
                     found.add(path, fault);
                 }
@@ -161,7 +161,7 @@ impl Directory {
         let has_it = |id: &CameraId| self.camera_settings(id.as_str()).preset(preset).is_some();
         let is_known = pull.cameras.iter().take(CAMERAS_PER_STEP_MAX).any(|name| match name {
             CameraName::Fixed(id) => has_it(id),
-            CameraName::EveryOfSite => self.cameras.keys().any(has_it),
+            CameraName::EveryOfSite => self.usual_cameras().any(|camera| has_it(&camera.id)),
         });
         if !is_known {
             let fault = fault!(

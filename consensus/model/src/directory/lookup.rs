@@ -257,6 +257,11 @@ impl Directory {
 }
 
 impl Directory {
+    /// The cameras that `$SITE*` means, at all sites.
+    pub fn usual_cameras(&self) -> impl Iterator<Item = &super::Camera> {
+        self.cameras.values().filter(|camera| !self.camera_settings(camera.id.as_str()).named_only)
+    }
+
     /// The cameras that a plan launched at `site` means by `names`, each once and
     /// no more than one step pulls. Which of them `$SITE*` names differs from site
     /// to site: not every site has a camera.
@@ -265,7 +270,7 @@ impl Directory {
         for name in names {
             match name {
                 CameraName::EveryOfSite => {
-                    let there = self.cameras.values().filter(|camera| camera.site == *site);
+                    let there = self.usual_cameras().filter(|camera| camera.site == *site);
                     found.extend(there.map(|camera| &camera.id));
                 }
                 CameraName::Fixed(id) => found.extend(self.cameras.get(id).map(|one| &one.id)),

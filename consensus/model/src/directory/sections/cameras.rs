@@ -108,6 +108,8 @@ table! {
         gb_second_stream: Usual(Flag) => "国标通道有子码流", "The GB channel has a second stream",
             rare();
         talks: Usual(Flag) => "国标通道可喊话", "The GB channel has a loudspeaker", rare();
+        named_only: Usual(Flag) => "预案写明时才调看", "Only for plans that name it",
+            help("不计入“本站全部摄像机”", "It is not among all cameras of the site"), rare();
         presets as "preset": Usual(Tables) => "预置位", "Presets";
     }
 }
@@ -181,7 +183,7 @@ section! {
         keepalive_s: Usual(Whole) => "心跳周期（秒）", "Keepalive interval (s)", rare();
         streams_max: Usual(Whole) => "同时调看的路数", "Pictures at once";
         steering: Usual(Flag) => "允许其控制云台", "It may steer";
-        alarms: Usual(Flag) => "向其转发设备告警", "Pass on the devices' alarms";
+        alarms: Usual(Flag) => "向其转发共享摄像机的告警", "Pass on alarms of offered cameras";
         channels as "channel": Usual(Tables) => "共享的摄像机", "Offered cameras", grid();
     }
 }

@@ -40,6 +40,20 @@ fn faults(more: &str) -> Vec<FaultCode> {
 }
 
 #[test]
+fn a_camera_for_plans_that_name_it_is_not_among_all_of_its_site() {
+    let many = |keys: &str| -> String {
+        let camera = "[[camera]]\nname = '坝'\nsite = 'R3'\nurl = 'push'";
+        (0..40).map(|n| format!("{camera}\nid = 'c{n}'\n{keys}\n")).collect()
+    };
+    assert!(faults(&many("")).contains(&FaultCode::TooMany));
+    let (directory, site) = (with(&many("named_only = true")), "R3".parse().unwrap());
+    let names = ["$SITE*", "c7"].map(|name| name.to_owned().try_into().unwrap());
+    let before = demo().pulled(&names[..1], &site);
+    assert_eq!((before.len(), directory.pulled(&names[..1], &site)), (2, before));
+    assert_eq!(directory.pulled(&names, &site).len(), 3);
+}
+
+#[test]
 fn a_channel_is_one_camera_at_the_site_of_a_listed_device() {
     let good = camera(GB_URL, "");
     let channel = with(&good).cameras["dome"].gb_channel().unwrap();

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::json;
 use weir_gb28181::id::GbId;
 use weir_gb28181::platform::ChannelKey;
+use weir_model::directory::limits::CAMERAS_PER_STEP_MAX;
 use weir_model::directory::{Change, Directory, EntryEdit, GbDevice, GbGrid};
 use weir_model::geo::Position;
 use weir_model::id::{CameraId, SiteId};
@@ -39,6 +40,7 @@ pub(super) fn plan(
     let listing = Listing::new(directory, &device.site);
     let catalog: BTreeMap<&str, _> = catalog.iter().map(|one| (one.id.as_str(), one)).collect();
     let (mut seen, mut taken) = (BTreeSet::new(), BTreeSet::new());
+    let named_only = is_crowding(directory, device, &listing, chosen);
     let (mut cameras, mut edits) = (Vec::new(), Vec::new());
     for wish in chosen.iter().filter(|wish| seen.insert(wish.id.clone())) {
         let id = &wish.id;
@@ -50,7 +52,7 @@ pub(super) fn plan(
             None => {
                 let is_free = |id: &CameraId| !directory.cameras.contains_key(id);
                 let camera = free_id(device.id, wish, |id| is_free(id) && !taken.contains(id))?;
-                edits.push(entry(device, &camera, wish, kept)?);
+                edits.push(entry(device, &camera, wish, kept, named_only)?);
                 taken.insert(camera.clone());
                 camera
             }
@@ -63,6 +65,20 @@ pub(super) fn plan(
         return Err(shown.collect::<Vec<_>>().join("\n"));
     }
     Ok(AdoptionPlan { cameras, changes: draft.changes })
+}
+
+/// Whether one step of a plan could no longer pull all cameras of the site.
+fn is_crowding(
+    directory: &Directory,
+    device: &ListedDevice,
+    listing: &Listing,
+    chosen: &[GbChosenChannel],
+) -> bool {
+    let channels: BTreeSet<_> = chosen.iter().filter_map(|wish| GbId::parse(&wish.id)).collect();
+    let keys = channels.into_iter().map(|channel| ChannelKey { device: device.id, channel });
+    let new = keys.filter(|key| listing.cameras_at(*key).is_empty()).count();
+    let there = directory.usual_cameras().filter(|camera| camera.site == device.site).count();
+    there + new > CAMERAS_PER_STEP_MAX
 }
 
 fn no_picture(id: &str) -> String {
@@ -98,6 +114,7 @@ fn entry(
     camera: &CameraId,
     wish: &GbChosenChannel,
     kept: &SavedChannel,
+    named_only: bool,
 ) -> Result<EntryEdit, String> {
     let name = match wish.name.as_deref().map(str::trim).filter(|name| !name.is_empty()) {
         Some(name) => name.to_owned(),
@@ -108,6 +125,9 @@ fn entry(
     let mut fields = json!({ "id": camera, "site": device.site, "name": name, "url": url });
     if kept.steers() {
         fields["steers"] = true.into();
+    }
+    if named_only {
+        fields["named_only"] = true.into();
     }
     let grid = if device.entry.grid == GbGrid::Gcj02 { " GCJ-02" } else { "" };
     // A place that the directory would refuse must not keep the camera out.

@@ -76,6 +76,22 @@ fn times_of_positions_are_beijing_time() {
     assert_eq!((time(""), time("8 点")), (FixTime::Ago(0), FixTime::Unreadable));
 }
 
+#[test]
+fn more_channels_than_a_step_pulls_are_for_plans_that_name_them() {
+    let basin = include_str!("../../../../../../tests/rig/src/basin.toml");
+    let directory = read(&format!("{basin}\n{}", recorder(""))).unwrap();
+    let entry = directory.gb_device(RECORDER).unwrap();
+    let device = ListedDevice { id: id(RECORDER), site: "HQ".parse().unwrap(), entry };
+    let catalog: Vec<_> = (1..=17).map(|n| kept(&channel(n), "堤")).collect();
+    let wish = |n| GbChosenChannel { id: channel(n), camera: None, name: None };
+    for (last, usual) in [(16, 16), (17, 0)] {
+        let chosen: Vec<_> = (1..=last).map(wish).collect();
+        let planned = plan(&directory, &device, &chosen, &catalog).unwrap();
+        let after = directory.apply(&planned.changes).unwrap();
+        assert_eq!((after.cameras.len(), after.usual_cameras().count()), (chosen.len(), usual));
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 32, rng_seed: RngSeed::Fixed(28_181), ..ProptestConfig::default()
