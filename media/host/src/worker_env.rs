@@ -17,7 +17,7 @@ const PLUGINS: &str = "coreelements,typefindfunctions,playback,app,libav,\
     audioconvert,audioresample,audioparsers,rawparse,alaw,mulaw,\
     asf,avi,dv,flv,icydemux,id3demux,apetag,isomp4,matroska,ogg,realmedia,auparse,wavparse,\
     a52dec,amrnb,amrwbdec,dvdlpcmdec,flac,mpg123,opus,sid,speex,vorbis,wavpack,\
-    rtp,videoconvertscale,videoconvert,videoscale,x264,jpeg";
+    rtp,videoconvertscale,videoconvert,videoscale,videofilter,x264,jpeg";
 const SET: [(&str, &str); 3] = [
     ("GST_PLUGIN_LOADING_WHITELIST", PLUGINS),
     // No desktop's settings.
