@@ -33,7 +33,7 @@ const TURN_SETTLING_DURATION_MS: u64 = 3_000;
 
 /// Sources in layers take turns at a dish.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum DishTurn {
+enum DishShare {
     NotNeeded,
     Waiting,
     Since(u64),
@@ -57,7 +57,7 @@ pub(super) struct PeerFeed {
     pub(super) asker: Asker,
     pub(super) rung: Rung,
     pub(super) began_ms: u64,
-    turn: DishTurn,
+    turn: DishShare,
     until_ms: u64,
     rate_bps: u64,
     sender: Sender,
@@ -99,7 +99,7 @@ impl PeerFeed {
             asker,
             rung: Rung::Nothing,
             began_ms: now_ms,
-            turn: DishTurn::NotNeeded,
+            turn: DishShare::NotNeeded,
             until_ms: now_ms + LEASE_DURATION_MS,
             rate_bps,
             ladder: Ladder::default(),
@@ -122,14 +122,14 @@ impl PeerFeed {
 
     pub(super) fn set_turn(&mut self, now_ms: u64, has_turn: bool) {
         self.turn = match self.turn {
-            _ if !has_turn => DishTurn::Waiting,
-            DishTurn::Since(since_ms) => DishTurn::Since(since_ms),
-            DishTurn::NotNeeded | DishTurn::Waiting => DishTurn::Since(now_ms),
+            _ if !has_turn => DishShare::Waiting,
+            DishShare::Since(since_ms) => DishShare::Since(since_ms),
+            DishShare::NotNeeded | DishShare::Waiting => DishShare::Since(now_ms),
         };
     }
 
     pub(super) fn is_waiting(&self) -> bool {
-        self.turn == DishTurn::Waiting
+        self.turn == DishShare::Waiting
     }
 
     /// What is left for the picture after headers and repair.
@@ -177,7 +177,7 @@ impl PeerFeed {
         let camera_bps = camera_bps.or(self.asker.dish.is_none().then_some(0));
         let camera_bps =
             if self.is_vast() || self.is_unreadable { Some(u64::MAX) } else { camera_bps };
-        if matches!(self.turn, DishTurn::Since(ms) if now_ms < ms + TURN_SETTLING_DURATION_MS) {
+        if matches!(self.turn, DishShare::Since(ms) if now_ms < ms + TURN_SETTLING_DURATION_MS) {
             self.ladder = Ladder::default();
         }
         let carries_bps = self.carries_bps();

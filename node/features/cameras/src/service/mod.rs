@@ -35,7 +35,7 @@ use weir_video::{
 
 use self::field::FieldSources;
 pub use self::field::{FieldDemand, FieldSource};
-use self::seats::SeatSources;
+use self::seats::ParticipantSources;
 pub use self::seats::{SlotPicture, is_seat_source};
 use crate::passwords::CameraPasswords;
 
@@ -119,7 +119,7 @@ pub enum CameraUnavailable {
 #[derive(Clone)]
 pub struct NodeVideo {
     pub videos: Videos,
-    /// Each camera that a plan's step pulls, and for how long.
+    /// Each camera that a plan pulls or a meeting shows, and for how long.
     pub pulled: broadcast::Sender<(CameraId, Duration)>,
     /// Each camera that a plan's step turns to a preset.
     pub turned: broadcast::Sender<crate::planned_turn::PlannedRecall>,
@@ -127,7 +127,7 @@ pub struct NodeVideo {
     viewers: Option<Viewers>,
     open: Arc<Mutex<BTreeMap<CameraId, OpenCamera>>>,
     field: Arc<FieldSources>,
-    seats: Arc<SeatSources>,
+    seats: Arc<ParticipantSources>,
     passwords: CameraPasswords,
     sites: Sites,
     tasks: TaskTracker,

@@ -34,7 +34,7 @@ impl SlotPicture {
 }
 
 #[derive(Default)]
-pub(super) struct SeatSources {
+pub(super) struct ParticipantSources {
     /// Each with the site whose node takes its stream.
     known: watch::Sender<BTreeMap<CameraId, SiteId>>,
     publishers: Mutex<BTreeMap<CameraId, ViewerId>>,
@@ -45,7 +45,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl SeatSources {
+impl ParticipantSources {
     pub(super) fn site_of(&self, id: &CameraId) -> Option<SiteId> {
         self.known.borrow().get(id).cloned()
     }

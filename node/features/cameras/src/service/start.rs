@@ -21,7 +21,7 @@ use weir_video::camera::{
 use weir_video::webrtc::{ViewerLimits, Viewers};
 use weir_video::{CameraOf, CameraSource, VideoParts, Videos};
 
-use super::{FieldSources, NodeVideo, SeatSources, links};
+use super::{FieldSources, NodeVideo, ParticipantSources, links};
 use crate::passwords::{CameraLogin, CameraPasswords};
 
 /// The address space of a worker.
@@ -46,7 +46,7 @@ impl NodeVideo {
         let passwords = spawn_blocking(move || CameraPasswords::open(&named)).await?;
         let started: Arc<OnceLock<Videos>> = Arc::default();
         let (agreed, field) = (sites.agreed.clone(), Arc::new(FieldSources::new()?));
-        let seats = Arc::<SeatSources>::default();
+        let seats = Arc::<ParticipantSources>::default();
         let parts = VideoParts {
             site: sites.own.clone(),
             cameras: with_seats(
@@ -157,7 +157,7 @@ fn field_source(sites: &Sites, field: &FieldSources, camera: &CameraId) -> Optio
     Some(at_serving_node(sites, field.open_at(camera)?, CameraAddress::Push(camera.clone())))
 }
 
-fn with_seats(sites: &Sites, seats: Arc<SeatSources>, cameras: CameraOf) -> CameraOf {
+fn with_seats(sites: &Sites, seats: Arc<ParticipantSources>, cameras: CameraOf) -> CameraOf {
     let sites = sites.clone();
     Arc::new(move |feed| {
         let Some(site) = seats.site_of(&feed.camera) else { return cameras(feed) };
