@@ -13,7 +13,7 @@ use weir_ops::doctor::Snapshot;
 use weir_ops::{Counted, Metrics, Scrape};
 
 use crate::links::{self, SmsEndpoint};
-use crate::rules::notice::SeatPhase;
+use crate::rules::notice::ParticipantPhase;
 use crate::rules::scene::Showing;
 use crate::state::Meetings;
 use crate::telling::{self, SeatsEndpoint};
@@ -81,9 +81,9 @@ impl Feature for MeetingsFeature {
         MeetingMetrics {
             running: rooms.values().filter(|room| room.has_sound()).count() as u64,
             seats: vec![
-                ("in", in_phase(SeatPhase::In)),
-                ("lobby", in_phase(SeatPhase::Lobby)),
-                ("refused", in_phase(SeatPhase::Refused)),
+                ("in", in_phase(ParticipantPhase::In)),
+                ("lobby", in_phase(ParticipantPhase::Lobby)),
+                ("refused", in_phase(ParticipantPhase::Refused)),
             ],
             lines: meetings.lines.count() as u64,
             slots: vec![

@@ -39,14 +39,14 @@ pub(crate) async fn run(meetings: Arc<Meetings>) {
     }
 }
 
-struct Invitation {
+struct RosterEntry {
     link: RecordId,
     invitee: Invitee,
     to: String,
 }
 
 /// `None`: the member has no mobile, as a radio or a desk's telephone.
-fn invitation(meeting: &Meeting, who: &str, directory: &Directory) -> Option<Invitation> {
+fn invitation(meeting: &Meeting, who: &str, directory: &Directory) -> Option<RosterEntry> {
     let person = directory.people.get(who);
     let is_mobile = who.starts_with('+') || (who.starts_with('1') && who.len() == MOBILE_DIGITS);
     let to = number(Some(who).filter(|_| person.is_none() && is_mobile), person).ok()?;
@@ -55,7 +55,7 @@ fn invitation(meeting: &Meeting, who: &str, directory: &Directory) -> Option<Inv
     let name = person.map_or_else(tail, |one| one.name.clone());
     let invitee = Invitee { who: who.to_owned(), name, person: person.map(|one| one.id.clone()) };
     let link = derived_id(&[b"roster link", &meeting.id().0.to_be_bytes(), who.as_bytes()]);
-    Some(Invitation { link, invitee, to })
+    Some(RosterEntry { link, invitee, to })
 }
 
 fn awaits_sms(link: &Link<'_>) -> bool {
@@ -76,7 +76,7 @@ impl Meetings {
         let asked = meeting.record.roster.iter();
         let asked = asked.filter(|(_, at)| at.is_some_and(|at| wall().since(at) < INVITED_MS_MAX));
         // A link that the site's other node issued and did not send cannot be sent from here.
-        let is_due = |one: &Invitation| {
+        let is_due = |one: &RosterEntry| {
             meeting
                 .link(one.link)
                 .is_none_or(|link| awaits_sms(&link) && self.token(meeting, &link).is_some())
@@ -114,7 +114,7 @@ impl Meetings {
     async fn send_one(
         &self,
         meeting: &Meeting,
-        Invitation { link, invitee, to }: Invitation,
+        RosterEntry { link, invitee, to }: RosterEntry,
         entrance: &Entrance,
     ) -> Result<(), Problem> {
         self.issue(meeting.id(), link, invitee, entrance, None).await?;

@@ -20,7 +20,7 @@ use crate::state::Meetings;
 /// Entries of the list that are read. A meeting has one for each time that it has gained sites.
 const LISTED_MAX: usize = 512;
 /// So long after its end a meeting is no longer read again with each change of another.
-const SETTLED_MS: u64 = 3_600_000;
+const SETTLED_DELAY_MS: u64 = 3_600_000;
 
 #[derive(Default)]
 pub(crate) struct KnownMeetings {
@@ -45,7 +45,7 @@ impl KnownMeetings {
 pub(crate) type KnownCache = Mutex<Option<([Option<u64>; 2], Arc<KnownMeetings>)>>;
 
 fn is_settled(meeting: &Meeting) -> bool {
-    meeting.record.ended.as_ref().is_some_and(|ended| wall().since(ended.at) >= SETTLED_MS)
+    meeting.record.ended.as_ref().is_some_and(|ended| wall().since(ended.at) >= SETTLED_DELAY_MS)
 }
 
 impl Meetings {

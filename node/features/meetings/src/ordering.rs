@@ -15,7 +15,7 @@ use weir_model::text;
 use crate::keeping::ending;
 use crate::problems;
 use crate::rules::meeting::{Meeting, MeetingChange, stamp_after};
-use crate::rules::notice::SeatPhase;
+use crate::rules::notice::ParticipantPhase;
 use crate::rules::people::{Gathering, member};
 use crate::rules::record::{MeetingEvent, PassHolder, PassId, Ruling, console_pass};
 use crate::rules::scene::Picture;
@@ -84,7 +84,7 @@ fn judge(all: &Gathering<'_>, pass: PassId, ruling: Ruling) -> Changes {
 
 /// Returns their name.
 fn present(all: &Gathering<'_>, who: &str) -> Result<String, Problem> {
-    let is_seated = all.in_phase(SeatPhase::In).any(|seat| seat.note.who == who);
+    let is_seated = all.in_phase(ParticipantPhase::In).any(|seat| seat.note.who == who);
     match is_seated || member(all.view, who).is_some() {
         true => Ok(all.name(who)),
         false => Err(problems::not_there(who)),
@@ -95,7 +95,7 @@ fn present(all: &Gathering<'_>, who: &str) -> Result<String, Problem> {
 fn remove(all: &Gathering<'_>, who: &str) -> Changes {
     present(all, who)?;
     let member = member(all.view, who);
-    let seats = all.in_phase(SeatPhase::In).filter(|seat| seat.note.who == who);
+    let seats = all.in_phase(ParticipantPhase::In).filter(|seat| seat.note.who == who);
     let mut holders: BTreeSet<_> = seats.map(|seat| seat.holder()).collect();
     if let Some(member) = member.filter(|_| holders.is_empty()) {
         holders.insert(PassHolder {
@@ -121,7 +121,7 @@ fn show(meeting: &Meeting, camera: Option<Picture>, texts: [&str; 2], by: &Direc
 
 fn show_screen(all: &Gathering<'_>, who: &str) -> Changes {
     let name = present(all, who)?;
-    if !all.in_phase(SeatPhase::In).any(|seat| seat.note.who == who) {
+    if !all.in_phase(ParticipantPhase::In).any(|seat| seat.note.who == who) {
         return Err(problems::not_now(text!(
             "{name} 没有用浏览器参会，无法共享屏幕",
             "{name} is not in a browser, and has no screen to share"

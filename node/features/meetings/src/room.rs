@@ -11,12 +11,12 @@ use weir_media::conference::ConferenceView;
 use weir_model::bilingual::BilingualText;
 use weir_model::id::{CameraId, SiteId};
 
-use crate::line::{LineState, SeatLine};
+use crate::line::{LineState, MeetingLine};
 use crate::rules::meeting::Meeting;
-use crate::rules::notice::{SeatNote, SeatNotes, SeatPhase};
-use crate::rules::people::{MeetingPerson, SiteSeat};
+use crate::rules::notice::{ParticipantNote, ParticipantNotes, ParticipantPhase};
+use crate::rules::people::{MeetingPerson, SiteParticipant};
 use crate::rules::record::Presentation;
-use crate::rules::scene::{Layout, Reduction, SLOTS, SeatId, SendRates, Showing};
+use crate::rules::scene::{Layout, ParticipantId, Reduction, SLOTS, SendRates, Showing};
 
 const REPLACED_MAX: usize = 64;
 
@@ -28,11 +28,11 @@ pub(crate) struct Room {
     pub(crate) silent_since: Option<Instant>,
     /// Its conference has ended at this site, whether or not the record says so yet.
     pub(crate) is_over_here: bool,
-    pub(crate) seats: BTreeMap<SeatId, Seat>,
+    pub(crate) seats: BTreeMap<ParticipantId, Participant>,
     /// The last seats whose people took another.
-    pub(crate) replaced: VecDeque<SeatId>,
+    pub(crate) replaced: VecDeque<ParticipantId>,
     /// With when each site last told them.
-    pub(crate) far_seats: BTreeMap<SiteId, (SeatNotes, Instant)>,
+    pub(crate) far_seats: BTreeMap<SiteId, (ParticipantNotes, Instant)>,
     /// It is replaced only by a different list, so seats compare its address.
     pub(crate) people: Arc<Vec<MeetingPerson>>,
     /// Why the roster has no links.
@@ -62,56 +62,59 @@ impl Room {
         self.sound.as_ref().filter(|_| self.has_sound()).map(|sound| sound.borrow().clone())
     }
 
-    pub(crate) fn note_replaced(&mut self, seats: Vec<SeatId>) {
+    pub(crate) fn note_replaced(&mut self, seats: Vec<ParticipantId>) {
         seats.into_iter().for_each(|id| self.replaced.push_front(id));
         self.replaced.truncate(REPLACED_MAX);
     }
 
-    pub(crate) fn all_seats<'a>(&'a self, own: &'a SiteId) -> Vec<SiteSeat<'a>> {
-        let near =
-            self.seats.iter().map(|(id, one)| SiteSeat { site: own, id: *id, note: &one.note });
+    pub(crate) fn all_seats<'a>(&'a self, own: &'a SiteId) -> Vec<SiteParticipant<'a>> {
+        let near = self.seats.iter().map(|(id, one)| SiteParticipant {
+            site: own,
+            id: *id,
+            note: &one.note,
+        });
         let far = self.far_seats.iter().flat_map(|(site, (seats, _))| {
-            seats.iter().map(move |(id, note)| SiteSeat { site, id: *id, note })
+            seats.iter().map(move |(id, note)| SiteParticipant { site, id: *id, note })
         });
         near.chain(far).collect()
     }
 }
 
 /// One browser.
-pub(crate) struct Seat {
-    pub(crate) note: SeatNote,
+pub(crate) struct Participant {
+    pub(crate) note: ParticipantNote,
     pub(crate) name: String,
-    pub(crate) switches: SeatSwitches,
+    pub(crate) switches: ParticipantSwitches,
     /// When its page last asked.
     pub(crate) asked: Instant,
     /// When it last had its person's telephone rung.
     pub(crate) rang: Option<Instant>,
     /// Only while it is admitted. Dropping it hangs up.
-    pub(crate) line: Option<Arc<SeatLine>>,
+    pub(crate) line: Option<Arc<MeetingLine>>,
     pub(crate) has_telephone: bool,
     pub(crate) layout: Layout,
-    pub(crate) news: watch::Sender<Option<SeatNews>>,
+    pub(crate) news: watch::Sender<Option<ParticipantReport>>,
 }
 
 /// What is switched on at a seat's page.
 #[derive(Debug, Clone, Copy, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct SeatSwitches {
+pub(crate) struct ParticipantSwitches {
     pub(crate) camera: bool,
     pub(crate) microphone: bool,
     /// How many slots it can show now, the large one included: 0 to 9.
     pub(crate) tiles: usize,
 }
 
-impl Default for SeatSwitches {
+impl Default for ParticipantSwitches {
     fn default() -> Self {
         Self { camera: true, microphone: true, tiles: SLOTS }
     }
 }
 
 /// A seat's state, with its people kept apart.
-pub(crate) struct SeatNews {
-    pub(crate) state: SeatState,
+pub(crate) struct ParticipantReport {
+    pub(crate) state: ParticipantState,
     pub(crate) people: Arc<Vec<MeetingPerson>>,
     /// The version with which they last changed.
     pub(crate) people_version: u64,
@@ -119,13 +122,13 @@ pub(crate) struct SeatNews {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
-pub(crate) struct SeatState {
+pub(crate) struct ParticipantState {
     pub(crate) version: u64,
     pub(crate) seat: String,
     pub(crate) who: String,
     pub(crate) name: String,
     /// Only a seat that is `in` sees or hears anything.
-    pub(crate) phase: SeatPhase,
+    pub(crate) phase: ParticipantPhase,
     pub(crate) title: String,
     pub(crate) number: String,
     pub(crate) is_host: bool,
@@ -138,8 +141,8 @@ pub(crate) struct SeatState {
     pub(crate) people: Option<Vec<MeetingPerson>>,
     pub(crate) speaking: Vec<String>,
     /// Those in use.
-    pub(crate) slots: Vec<SeatSlot>,
-    pub(crate) send: SeatSending,
+    pub(crate) slots: Vec<SlotState>,
+    pub(crate) send: ParticipantSending,
     pub(crate) pinned: Option<String>,
     pub(crate) shown: Option<MeetingShown>,
     /// The names of the sites that are not heard here.
@@ -158,7 +161,7 @@ pub(crate) enum PictureKind {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
-pub(crate) struct SeatSlot {
+pub(crate) struct SlotState {
     /// Its place among the session's media. The large one is 0.
     pub(crate) slot: usize,
     pub(crate) kind: PictureKind,
@@ -169,7 +172,7 @@ pub(crate) struct SeatSlot {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
-pub(crate) struct SeatSending {
+pub(crate) struct ParticipantSending {
     pub(crate) camera: SendRates,
     /// Present while the host shows this seat's screen.
     pub(crate) screen: Option<SendRates>,

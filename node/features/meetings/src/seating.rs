@@ -14,14 +14,14 @@ use weir_media::conference::MemberState;
 use weir_model::id::RecordId;
 use weir_model::text;
 
-use crate::line::{SeatLine, SeatParty};
+use crate::line::{LineParty, MeetingLine};
 use crate::problems;
-use crate::room::{Room, Seat, SeatState, SeatSwitches};
+use crate::room::{Participant, ParticipantState, ParticipantSwitches, Room};
 use crate::rules::meeting::Meeting;
-use crate::rules::notice::{GuestNote, SEATS_MAX, SeatNote, SeatPhase};
+use crate::rules::notice::{GuestNote, ParticipantNote, ParticipantPhase, SEATS_MAX};
 use crate::rules::people::{mark_speaking, member};
 use crate::rules::record::guest_pass;
-use crate::rules::scene::{SLOTS, SeatId, Sent, Showing};
+use crate::rules::scene::{ParticipantId, SLOTS, Sent, Showing};
 use crate::state::Meetings;
 
 const POLL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -40,10 +40,10 @@ pub(crate) struct Holder {
     pub(crate) link: Option<RecordId>,
 }
 
-pub(crate) fn party(meeting: &Meeting, who: &str, name: &str, link: Option<RecordId>) -> SeatParty {
+pub(crate) fn party(meeting: &Meeting, who: &str, name: &str, link: Option<RecordId>) -> LineParty {
     let outsider =
         link.and_then(|link| meeting.link(link)).filter(|one| one.terms.person.is_none());
-    SeatParty {
+    LineParty {
         conference: meeting.id(),
         root: meeting.terms.root.clone(),
         who: who.to_owned(),
@@ -53,7 +53,7 @@ pub(crate) fn party(meeting: &Meeting, who: &str, name: &str, link: Option<Recor
 }
 
 impl Holder {
-    fn holds(&self, seat: &Seat) -> bool {
+    fn holds(&self, seat: &Participant) -> bool {
         seat.note.who == self.who && seat.note.guest.as_ref().map(|one| one.link) == self.link
     }
 }
@@ -61,20 +61,20 @@ impl Holder {
 /// A seat's WebRTC sessions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum SeatSession {
+pub(crate) enum ParticipantSession {
     Line,
     Slots,
     Camera,
     Screen,
 }
 
-fn admitted(seat: &mut Seat) -> Result<&mut Seat, Problem> {
-    if seat.note.phase == SeatPhase::In { Ok(seat) } else { Err(problems::not_admitted()) }
+fn admitted(seat: &mut Participant) -> Result<&mut Participant, Problem> {
+    if seat.note.phase == ParticipantPhase::In { Ok(seat) } else { Err(problems::not_admitted()) }
 }
 
 impl Meetings {
     /// It is not connected, and serves only to ring the holder's telephone.
-    pub(crate) fn spare_line(&self, Holder { meeting, who, name, link }: &Holder) -> SeatLine {
+    pub(crate) fn spare_line(&self, Holder { meeting, who, name, link }: &Holder) -> MeetingLine {
         self.lines.open(party(meeting, who, name, *link))
     }
 
@@ -83,7 +83,7 @@ impl Meetings {
         &self,
         holder: &Holder,
         device: &str,
-    ) -> Result<SeatState, Problem> {
+    ) -> Result<ParticipantState, Problem> {
         let Holder { meeting, who, name, link } = holder;
         if !self.sites.has_devices() {
             return Err(Problem::busy(text!(
@@ -97,18 +97,18 @@ impl Meetings {
         }
         let guest =
             link.map(|link| GuestNote { link, pass: guest_pass(link, device), name: name.clone() });
-        let note = SeatNote {
+        let note = ParticipantNote {
             who: who.clone(),
             guest,
-            phase: SeatPhase::Lobby,
+            phase: ParticipantPhase::Lobby,
             has_camera: false,
             has_screen: false,
             is_silent: false,
         };
-        let seat = Seat {
+        let seat = Participant {
             note,
             name: name.clone(),
-            switches: SeatSwitches::default(),
+            switches: ParticipantSwitches::default(),
             asked: Instant::now(),
             rang: None,
             line: None,
@@ -116,24 +116,34 @@ impl Meetings {
             layout: Default::default(),
             news: watch::Sender::new(None),
         };
-        let id = SeatId(u64::from_be_bytes(random_bytes().map_err(|_| Problem::no_randomness())?));
+        let id = ParticipantId(u64::from_be_bytes(
+            random_bytes().map_err(|_| Problem::no_randomness())?,
+        ));
         self.add_seat(holder, id, seat)?;
         self.stage();
         self.stage_needed.notify_one();
         self.seat_state(holder, id, None)
     }
 
-    fn add_seat(&self, holder: &Holder, id: SeatId, seat: Seat) -> Result<(), Problem> {
+    fn add_seat(
+        &self,
+        holder: &Holder,
+        id: ParticipantId,
+        seat: Participant,
+    ) -> Result<(), Problem> {
         let (mut rooms, meeting, pass) = (self.rooms(), &holder.meeting, seat.note.pass());
         let count: usize = rooms.values().map(|room| room.seats.len()).sum();
         let room = rooms.entry(meeting.id()).or_insert_with(|| Room::new(meeting));
         // The same browser waits only once.
-        let is_again = |_: &SeatId, old: &mut Seat| old.line.is_none() && old.note.pass() == pass;
+        let is_again = |_: &ParticipantId, old: &mut Participant| {
+            old.line.is_none() && old.note.pass() == pass
+        };
         let again: Vec<_> = room.seats.extract_if(.., is_again).map(|(id, _)| id).collect();
         room.note_replaced(again);
         let waiting = || room.seats.values().filter(|old| old.line.is_none());
         let verdict = meeting.record.verdicts.get(&pass);
-        let is_crowded = SeatPhase::of(holder.link.is_some(), verdict, false) != SeatPhase::In
+        let is_crowded = ParticipantPhase::of(holder.link.is_some(), verdict, false)
+            != ParticipantPhase::In
             && (waiting().count() >= WAITING_MAX
                 || waiting().filter(|old| holder.holds(old)).count() >= WAITING_PER_LINK_MAX);
         if count >= SEATS_MAX || is_crowded {
@@ -150,8 +160,8 @@ impl Meetings {
     fn with_seat<T>(
         &self,
         holder: &Holder,
-        id: SeatId,
-        act: impl FnOnce(&mut Seat) -> Result<T, Problem>,
+        id: ParticipantId,
+        act: impl FnOnce(&mut Participant) -> Result<T, Problem>,
     ) -> Result<T, Problem> {
         let mut rooms = self.rooms();
         let room = rooms.get_mut(&holder.meeting.id()).ok_or_else(problems::seat_unknown)?;
@@ -169,9 +179,9 @@ impl Meetings {
     pub(crate) fn seat_state(
         &self,
         holder: &Holder,
-        id: SeatId,
+        id: ParticipantId,
         after: Option<u64>,
-    ) -> Result<SeatState, Problem> {
+    ) -> Result<ParticipantState, Problem> {
         self.with_seat(holder, id, |seat| {
             let news = seat.news.borrow();
             let news = news.as_ref().ok_or_else(problems::seat_unknown)?;
@@ -189,13 +199,13 @@ impl Meetings {
     pub(crate) async fn await_news(
         &self,
         holder: &Holder,
-        id: SeatId,
+        id: ParticipantId,
         after: Option<u64>,
     ) -> Result<(), Problem> {
         let (mut news, phase) =
             self.with_seat(holder, id, |seat| Ok((seat.news.subscribe(), seat.note.phase)))?;
         let waited = async {
-            if phase == SeatPhase::In {
+            if phase == ParticipantPhase::In {
                 // A guest was just admitted, and its page may never offer a line.
                 let _tried_again = self.take_part(&holder.meeting).await;
             }
@@ -209,8 +219,8 @@ impl Meetings {
     pub(crate) fn switch(
         &self,
         holder: &Holder,
-        id: SeatId,
-        switches: SeatSwitches,
+        id: ParticipantId,
+        switches: ParticipantSwitches,
     ) -> Result<(), Problem> {
         if switches.tiles > SLOTS {
             return Err(Problem::bad_request(text!("tiles 为 0 至 9", "tiles is 0 to 9")));
@@ -221,7 +231,7 @@ impl Meetings {
         })
     }
 
-    pub(crate) fn leave(&self, holder: &Holder, id: SeatId) -> Result<(), Problem> {
+    pub(crate) fn leave(&self, holder: &Holder, id: ParticipantId) -> Result<(), Problem> {
         self.with_seat(holder, id, |_| Ok(()))?;
         self.rooms().get_mut(&holder.meeting.id()).and_then(|room| room.seats.remove(&id));
         self.hang_up(id);
@@ -232,21 +242,21 @@ impl Meetings {
     pub(crate) async fn connect(
         &self,
         holder: &Holder,
-        id: SeatId,
-        session: SeatSession,
+        id: ParticipantId,
+        session: ParticipantSession,
         offer: String,
     ) -> Result<String, Problem> {
         let line = self.with_seat(holder, id, |seat| Ok(admitted(seat)?.line.clone()))?;
         self.take_part(&holder.meeting).await?;
         let presents = holder.meeting.record.presentation.who.as_ref() == Some(&holder.who);
         let answer = match session {
-            SeatSession::Line => line.ok_or_else(problems::not_admitted)?.offer(offer).await,
-            SeatSession::Slots => self.slots.connect(id, offer).await,
-            SeatSession::Camera => self.lanes.publish(&id.source(Sent::Camera), offer).await,
-            SeatSession::Screen if presents => {
+            ParticipantSession::Line => line.ok_or_else(problems::not_admitted)?.offer(offer).await,
+            ParticipantSession::Slots => self.slots.connect(id, offer).await,
+            ParticipantSession::Camera => self.lanes.publish(&id.source(Sent::Camera), offer).await,
+            ParticipantSession::Screen if presents => {
                 self.lanes.publish(&id.source(Sent::Screen), offer).await
             }
-            SeatSession::Screen => Err(problems::not_now(text!(
+            ParticipantSession::Screen => Err(problems::not_now(text!(
                 "请先请主持人展示您的屏幕",
                 "ask a host to show your screen first"
             ))),
@@ -259,15 +269,15 @@ impl Meetings {
     pub(crate) async fn disconnect(
         &self,
         holder: &Holder,
-        id: SeatId,
-        session: SeatSession,
+        id: ParticipantId,
+        session: ParticipantSession,
     ) -> Result<(), Problem> {
         match (session, self.with_seat(holder, id, |seat| Ok(seat.line.clone()))?) {
-            (SeatSession::Line, Some(line)) => line.hang_up().await,
-            (SeatSession::Line, None) => {}
-            (SeatSession::Slots, _) => self.slots.end(id),
-            (SeatSession::Camera, _) => self.lanes.unpublish(&id.source(Sent::Camera)),
-            (SeatSession::Screen, _) => self.lanes.unpublish(&id.source(Sent::Screen)),
+            (ParticipantSession::Line, Some(line)) => line.hang_up().await,
+            (ParticipantSession::Line, None) => {}
+            (ParticipantSession::Slots, _) => self.slots.end(id),
+            (ParticipantSession::Camera, _) => self.lanes.unpublish(&id.source(Sent::Camera)),
+            (ParticipantSession::Screen, _) => self.lanes.unpublish(&id.source(Sent::Screen)),
         }
         Ok(())
     }
@@ -276,7 +286,7 @@ impl Meetings {
     pub(crate) async fn still(
         &self,
         holder: &Holder,
-        id: SeatId,
+        id: ParticipantId,
         slot: usize,
     ) -> Result<Response, Problem> {
         let tile =
@@ -290,15 +300,19 @@ impl Meetings {
 
     /// From the lobby only the link's own number is rung, and not once its owner has joined:
     /// whoever was passed the link must neither come in by telephone nor disturb its owner.
-    pub(crate) async fn call_telephone(&self, holder: &Holder, id: SeatId) -> Result<(), Problem> {
+    pub(crate) async fn call_telephone(
+        &self,
+        holder: &Holder,
+        id: ParticipantId,
+    ) -> Result<(), Problem> {
         let (meeting, who) = (&holder.meeting, &holder.who);
         let phase = self.with_seat(holder, id, |seat| Ok(seat.note.phase))?;
-        if phase == SeatPhase::Refused {
+        if phase == ParticipantPhase::Refused {
             return Err(problems::not_admitted());
         }
         self.take_part(meeting).await?;
         let state = member(self.view(meeting.id()).as_ref(), who).map(|one| one.state);
-        if phase == SeatPhase::Lobby && state == Some(MemberState::Joined) {
+        if phase == ParticipantPhase::Lobby && state == Some(MemberState::Joined) {
             return Err(problems::not_admitted());
         }
         let line = self.with_seat(holder, id, |seat| {

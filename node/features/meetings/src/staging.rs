@@ -14,13 +14,14 @@ use weir_model::id::SiteId;
 
 use crate::line::LineState;
 use crate::room::{
-    MeetingShown, PictureKind, Room, Seat, SeatNews, SeatSending, SeatSlot, SeatState,
+    MeetingShown, Participant, ParticipantReport, ParticipantSending, ParticipantState,
+    PictureKind, Room, SlotState,
 };
 use crate::rules::meeting::{LinkState, Meeting};
-use crate::rules::notice::SeatPhase;
+use crate::rules::notice::ParticipantPhase;
 use crate::rules::people::{Gathering, MeetingPerson, member};
 use crate::rules::rights::Standing;
-use crate::rules::scene::{Layout, SeatId, SeatSource, Sent, Subject, Viewer};
+use crate::rules::scene::{Layout, ParticipantId, ParticipantSource, Sent, Subject, Viewer};
 use crate::seating::party;
 use crate::state::{Meetings, lock};
 use crate::telling::Teller;
@@ -77,7 +78,7 @@ impl Meetings {
     }
 
     /// Ends a seat's pictures. Its line ends when it is dropped.
-    pub(crate) fn hang_up(&self, seat: SeatId) {
+    pub(crate) fn hang_up(&self, seat: ParticipantId) {
         self.slots.end(seat);
         for sent in [Sent::Camera, Sent::Screen] {
             self.lanes.unpublish(&seat.source(sent));
@@ -86,7 +87,7 @@ impl Meetings {
 
     fn standing_of(
         &self,
-        seat: &Seat,
+        seat: &Participant,
         meeting: &Meeting,
         view: Option<&ConferenceView>,
         directory: &Directory,
@@ -124,8 +125,8 @@ impl Meetings {
             let note = &mut seat.note;
             let is_removed = view.is_some_and(|view| view.removed.contains(&note.who));
             let verdict = meeting.record.verdicts.get(&note.pass());
-            note.phase = SeatPhase::of(note.guest.is_some(), verdict, is_removed);
-            let is_in = note.phase == SeatPhase::In;
+            note.phase = ParticipantPhase::of(note.guest.is_some(), verdict, is_removed);
+            let is_in = note.phase == ParticipantPhase::In;
             let presents = is_in && meeting.record.presentation.who.as_ref() == Some(&note.who);
             if note.has_screen && !presents {
                 self.lanes.unpublish(&id.source(Sent::Screen));
@@ -144,7 +145,7 @@ impl Meetings {
             }
         }
         // Only an admitted seat displaces another, so a forwarded link puts nobody out.
-        let is_displaced = |id: &SeatId, seat: &mut Seat| {
+        let is_displaced = |id: &ParticipantId, seat: &mut Participant| {
             seat.line.is_some() && entered.get(&seat.note.who).is_some_and(|newest| newest != id)
         };
         let displaced: Vec<_> = room.seats.extract_if(.., is_displaced).map(|(id, _)| id).collect();
@@ -157,13 +158,14 @@ impl Meetings {
         let seats = room.all_seats(&self.sites.own);
         let all = Gathering { directory, meeting: &meeting, view, seats };
         let (scene, people, waiting) =
-            (all.scene(), all.people(), all.in_phase(SeatPhase::Lobby).count());
+            (all.scene(), all.people(), all.in_phase(ParticipantPhase::Lobby).count());
         let (speaking, cut_off) = (all.speaking(), all.cut_off());
         if *room.people != people {
             room.people = Arc::new(people);
         }
-        let admitted = room.seats.iter().filter(|(_, seat)| seat.note.phase == SeatPhase::In);
-        let viewer = |(id, seat): (&SeatId, &Seat)| Viewer {
+        let admitted =
+            room.seats.iter().filter(|(_, seat)| seat.note.phase == ParticipantPhase::In);
+        let viewer = |(id, seat): (&ParticipantId, &Participant)| Viewer {
             seat: *id,
             who: seat.note.who.clone(),
             tiles: seat.switches.tiles,
@@ -177,7 +179,7 @@ impl Meetings {
         for (id, seat) in &mut room.seats {
             seat.layout = layouts.remove(id).unwrap_or_default();
             let mut state = outside_state(*id, seat, &meeting);
-            if seat.note.phase == SeatPhase::In {
+            if seat.note.phase == ParticipantPhase::In {
                 self.slots.follow(*id, &mut seat.layout);
                 let standing = self.standing_of(seat, &meeting, view, directory);
                 state.is_host = standing.is_some_and(|standing| standing.is_host);
@@ -190,21 +192,21 @@ impl Meetings {
 
     fn inside_state(
         &self,
-        id: SeatId,
-        seat: &Seat,
-        state: SeatState,
+        id: ParticipantId,
+        seat: &Participant,
+        state: ParticipantState,
         common: &Common<'_>,
-    ) -> SeatState {
+    ) -> ParticipantState {
         let (record, who) = (&common.meeting.record, &seat.note.who);
         let rates = |sent| self.lanes.rates(&id.source(sent));
         let presents = record.presentation.who.as_ref() == Some(who);
         let shown = MeetingShown::of(&record.presentation);
-        SeatState {
+        ParticipantState {
             is_muted: member(common.view, who).is_some_and(|one| one.muted),
             line: seat.line.as_ref().map_or(LineState::None, |line| *line.state().borrow()),
             speaking: common.speaking.clone(),
             slots: slots_of(&seat.layout, common.people, shown.as_ref()),
-            send: SeatSending {
+            send: ParticipantSending {
                 camera: rates(Sent::Camera),
                 screen: presents.then(|| rates(Sent::Screen)),
             },
@@ -218,12 +220,14 @@ impl Meetings {
 }
 
 /// A seat of this node may send its screen only while the host shows it.
-fn sources_of(room: &Room, own: &SiteId) -> Vec<SeatSource> {
+fn sources_of(room: &Room, own: &SiteId) -> Vec<ParticipantSource> {
     let presenter = room.meeting.record.presentation.who.as_ref();
     let mut sources = Vec::new();
-    for seat in room.all_seats(own).into_iter().filter(|seat| seat.note.phase == SeatPhase::In) {
+    for seat in
+        room.all_seats(own).into_iter().filter(|seat| seat.note.phase == ParticipantPhase::In)
+    {
         let screen = (presenter == Some(&seat.note.who)).then_some(Sent::Screen);
-        sources.extend([Sent::Camera].into_iter().chain(screen).map(|sent| SeatSource {
+        sources.extend([Sent::Camera].into_iter().chain(screen).map(|sent| ParticipantSource {
             id: seat.id.source(sent),
             site: seat.site.clone(),
             sent,
@@ -233,8 +237,8 @@ fn sources_of(room: &Room, own: &SiteId) -> Vec<SeatSource> {
 }
 
 /// It says nothing of who is there or what is going on.
-fn outside_state(id: SeatId, seat: &Seat, meeting: &Meeting) -> SeatState {
-    SeatState {
+fn outside_state(id: ParticipantId, seat: &Participant, meeting: &Meeting) -> ParticipantState {
+    ParticipantState {
         version: 0,
         seat: id.to_string(),
         who: seat.note.who.clone(),
@@ -249,7 +253,7 @@ fn outside_state(id: SeatId, seat: &Seat, meeting: &Meeting) -> SeatState {
         people: None,
         speaking: Vec::new(),
         slots: Vec::new(),
-        send: SeatSending::default(),
+        send: ParticipantSending::default(),
         pinned: None,
         shown: None,
         cut_off: Vec::new(),
@@ -261,7 +265,7 @@ fn slots_of(
     layout: &Layout,
     people: &[MeetingPerson],
     shown: Option<&MeetingShown>,
-) -> Vec<SeatSlot> {
+) -> Vec<SlotState> {
     let used = layout.iter().enumerate().filter_map(|(slot, tile)| {
         let tile = tile.as_ref()?;
         let (kind, who, name) = match &tile.subject {
@@ -271,22 +275,27 @@ fn slots_of(
                 (PictureKind::Person, Some(who.clone()), name.clone())
             }
         };
-        Some(SeatSlot { slot, kind, who, name, how: tile.how, why: tile.why })
+        Some(SlotState { slot, kind, who, name, how: tile.how, why: tile.why })
     });
     used.collect()
 }
 
 /// Wakes the seat's page if anything differs from what it was last told.
-fn publish(seat: &Seat, mut state: SeatState, people: Option<&Arc<Vec<MeetingPerson>>>) {
+fn publish(
+    seat: &Participant,
+    mut state: ParticipantState,
+    people: Option<&Arc<Vec<MeetingPerson>>>,
+) {
     seat.news.send_if_modified(|news| {
         state.version = news.as_ref().map_or(0, |old| old.state.version);
-        let has_them = |old: &&SeatNews| {
+        let has_them = |old: &&ParticipantReport| {
             people.map_or(old.people.is_empty(), |people| Arc::ptr_eq(people, &old.people))
         };
         let same_people = news.as_ref().filter(has_them);
-        let is_known = |old: &SeatNews| match old.told.elapsed() < SPEAKING_INTERVAL {
+        let is_known = |old: &ParticipantReport| match old.told.elapsed() < SPEAKING_INTERVAL {
             true => {
-                old.state == SeatState { speaking: old.state.speaking.clone(), ..state.clone() }
+                old.state
+                    == ParticipantState { speaking: old.state.speaking.clone(), ..state.clone() }
             }
             false => old.state == state,
         };
@@ -296,7 +305,7 @@ fn publish(seat: &Seat, mut state: SeatState, people: Option<&Arc<Vec<MeetingPer
         state.version += 1;
         let people_version = same_people.map_or(state.version, |old| old.people_version);
         let people = people.cloned().unwrap_or_default();
-        *news = Some(SeatNews { state, people, people_version, told: Instant::now() });
+        *news = Some(ParticipantReport { state, people, people_version, told: Instant::now() });
         true
     });
 }

@@ -21,7 +21,7 @@ use crate::room::Room;
 use crate::rules::meeting::{Circumstances, Link, LinkState, Meeting};
 use crate::rules::people::Gathering;
 use crate::rules::rights::Standing;
-use crate::rules::scene::SeatSource;
+use crate::rules::scene::ParticipantSource;
 use crate::slots::Slots;
 
 pub(crate) type Shared = State<Arc<Meetings>>;
@@ -38,7 +38,7 @@ pub struct Meetings {
     pub(crate) known: KnownCache,
     rooms: Mutex<Rooms>,
     /// What the lanes were last told. It is locked after `rooms`.
-    pub(crate) sources: Mutex<Vec<SeatSource>>,
+    pub(crate) sources: Mutex<Vec<ParticipantSource>>,
     /// Wakes the staging, which sleeps while no meeting runs here.
     pub(crate) stage_needed: Notify,
     /// Held from reading a record until its change is written, so that a repeat finds the first.

@@ -10,7 +10,7 @@ use weir_core::endpoint::{CallOptions, call};
 use weir_model::id::{ConferenceId, NodeId, SiteId};
 use weir_transport::{Class, Urgency};
 
-use crate::rules::notice::{SeatNotes, SeatsNotice, SeatsReceipt};
+use crate::rules::notice::{ParticipantNotes, SeatsNotice, SeatsReceipt};
 use crate::state::Meetings;
 
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(10);
@@ -36,7 +36,7 @@ pub(crate) async fn answer(
 
 impl Meetings {
     pub(crate) fn hear_of_seats(&self, site: SiteId, notice: SeatsNotice) -> Option<SeatsReceipt> {
-        let (mut rooms, none) = (self.rooms(), SeatNotes::new());
+        let (mut rooms, none) = (self.rooms(), ParticipantNotes::new());
         let far = &mut rooms.get_mut(&notice.conference)?.far_seats;
         let seats = notice.applied_to(far.get(&site).map_or(&none, |(known, _)| known));
         let receipt = SeatsReceipt(seats.is_some());
@@ -48,8 +48,8 @@ impl Meetings {
 type Addressee = (ConferenceId, SiteId);
 
 /// What one site knows of this node's seats in one meeting.
-struct Told {
-    confirmed: Arc<SeatNotes>,
+struct NoticeProgress {
+    confirmed: Arc<ParticipantNotes>,
     /// The site may have other seats than the confirmed ones.
     is_in_doubt: bool,
     is_under_way: bool,
@@ -59,8 +59,8 @@ struct Told {
 /// One notice to each site is under way at a time, so a slow link gets changes in batches.
 #[derive(Default)]
 pub(crate) struct Teller {
-    told: BTreeMap<Addressee, Told>,
-    calls: JoinSet<(Addressee, Arc<SeatNotes>, Option<SeatsReceipt>)>,
+    told: BTreeMap<Addressee, NoticeProgress>,
+    calls: JoinSet<(Addressee, Arc<ParticipantNotes>, Option<SeatsReceipt>)>,
 }
 
 impl Teller {
@@ -80,7 +80,7 @@ impl Teller {
             let Some(peer) = sites.peer_of(&to.1).filter(|peer| sites.is_reachable(*peer)) else {
                 continue;
             };
-            let told = self.told.entry(to.clone()).or_insert_with(|| Told {
+            let told = self.told.entry(to.clone()).or_insert_with(|| NoticeProgress {
                 confirmed: Arc::default(),
                 is_in_doubt: false,
                 is_under_way: false,
@@ -118,11 +118,11 @@ impl Teller {
     }
 }
 
-fn own_seats(meetings: &Meetings) -> BTreeMap<Addressee, Arc<SeatNotes>> {
+fn own_seats(meetings: &Meetings) -> BTreeMap<Addressee, Arc<ParticipantNotes>> {
     let mut all = BTreeMap::new();
     for (id, room) in meetings.rooms().iter() {
         let notes = room.seats.iter().map(|(id, seat)| (*id, seat.note.clone()));
-        let notes: Arc<SeatNotes> = Arc::new(notes.collect());
+        let notes: Arc<ParticipantNotes> = Arc::new(notes.collect());
         let others = room.meeting.record.sites.iter().filter(|site| **site != meetings.sites.own);
         all.extend(others.map(|site| ((*id, site.clone()), notes.clone())));
     }

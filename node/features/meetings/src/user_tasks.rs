@@ -12,7 +12,7 @@ use weir_model::id::PersonId;
 
 use crate::api::PATH;
 use crate::rules::meeting::Meeting;
-use crate::rules::notice::SeatPhase;
+use crate::rules::notice::ParticipantPhase;
 use crate::rules::people::member;
 use crate::rules::rights::Standing;
 use crate::state::Meetings;
@@ -38,8 +38,8 @@ pub(crate) async fn read(meetings: &Meetings, query: &TaskQuery) -> TaskResult {
 
 fn tasks(meetings: &Meetings, meeting: &Arc<Meeting>, query: &TaskQuery) -> Vec<UserTask> {
     let (waiting, seated) = meetings.gather(meeting, |all| {
-        let waiting = all.in_phase(SeatPhase::Lobby).map(|seat| all.name(&seat.note.who));
-        let seated = all.seats.iter().filter(|seat| seat.note.phase != SeatPhase::Lobby);
+        let waiting = all.in_phase(ParticipantPhase::Lobby).map(|seat| all.name(&seat.note.who));
+        let seated = all.seats.iter().filter(|seat| seat.note.phase != ParticipantPhase::Lobby);
         (Vec::from_iter(waiting), BTreeSet::from_iter(seated.map(|seat| seat.note.who.clone())))
     });
     let (id, Meeting { title, terms, .. }) = (meeting.id(), &**meeting);

@@ -13,7 +13,7 @@ use weir_model::record::RecordState;
 
 use crate::room::{MeetingShown, PictureKind};
 use crate::rules::meeting::{Link, LinkState, Meeting};
-use crate::rules::notice::SeatPhase;
+use crate::rules::notice::ParticipantPhase;
 use crate::rules::people::{Gathering, MeetingPerson, attended, mark_speaking};
 use crate::rules::record::{
     MeetingEntry, MeetingEvent, MeetingRecord, PassHolder, PassId, Ruling, SmsFate, SmsRecord,
@@ -161,7 +161,7 @@ impl MeetingGuest {
 
 /// Those who wait, and those who were refused.
 fn guests(all: &Gathering<'_>) -> [Vec<MeetingGuest>; 2] {
-    let waiting = all.in_phase(SeatPhase::Lobby);
+    let waiting = all.in_phase(ParticipantPhase::Lobby);
     let refused = all.meeting.record.verdicts.values().filter(|one| one.ruling == Ruling::Refused);
     [
         waiting.map(|seat| MeetingGuest::new(seat.holder(), all.name(&seat.note.who))).collect(),
@@ -185,7 +185,7 @@ impl Meetings {
     pub(crate) fn summary(&self, meeting: &Meeting, standing: Standing) -> MeetingSummary {
         let (terms, is_running) = (&meeting.terms, self.is_running(meeting));
         let (waiting, joined) = self.gather(meeting, |all| {
-            (all.in_phase(SeatPhase::Lobby).count(), all.view.map_or(0, |view| view.joined))
+            (all.in_phase(ParticipantPhase::Lobby).count(), all.view.map_or(0, |view| view.joined))
         });
         let ended = meeting.record.ended.as_ref().map_or(terms.opened, |ended| ended.at);
         MeetingSummary {

@@ -13,9 +13,9 @@ use weir_http::guest::Guest;
 use weir_http::problem::Problem;
 use weir_model::text;
 
-use super::seats::{SeatQuery, SeatRequest, sdp, seat_id};
-use crate::room::{SeatState, SeatSwitches};
-use crate::seating::{Holder, SeatSession};
+use super::seats::{ParticipantQuery, ParticipantRequest, sdp, seat_id};
+use crate::room::{ParticipantState, ParticipantSwitches};
+use crate::seating::{Holder, ParticipantSession};
 use crate::state::{Meetings, Shared};
 
 const DEVICE_BYTES: RangeInclusive<usize> = 16..=64;
@@ -60,8 +60,8 @@ pub(crate) async fn invitation(
 pub(crate) async fn take(
     State(meetings): Shared,
     LinkHolder(holder): LinkHolder,
-    Json(request): Json<SeatRequest>,
-) -> Result<Json<SeatState>, Problem> {
+    Json(request): Json<ParticipantRequest>,
+) -> Result<Json<ParticipantState>, Problem> {
     let device = request.device.filter(|device| DEVICE_BYTES.contains(&device.len()));
     let device = device.ok_or_else(|| {
         Problem::bad_request(text!(
@@ -76,9 +76,9 @@ pub(crate) async fn state(
     State(meetings): Shared,
     LinkHolder(before): LinkHolder,
     Path((_, seat)): Path<(String, String)>,
-    Query(SeatQuery { after }): Query<SeatQuery>,
+    Query(ParticipantQuery { after }): Query<ParticipantQuery>,
     headers: HeaderMap,
-) -> Result<Json<SeatState>, Problem> {
+) -> Result<Json<ParticipantState>, Problem> {
     let seat = seat_id(&seat)?;
     meetings.await_news(&before, seat, after).await?;
     meetings.seat_state(&meetings.admit(&headers).await?, seat, after).map(Json)
@@ -88,7 +88,7 @@ pub(crate) async fn switch(
     State(meetings): Shared,
     LinkHolder(holder): LinkHolder,
     Path((_, seat)): Path<(String, String)>,
-    Json(switches): Json<SeatSwitches>,
+    Json(switches): Json<ParticipantSwitches>,
 ) -> Result<NoContent, Problem> {
     meetings.switch(&holder, seat_id(&seat)?, switches).map(|()| NoContent)
 }
@@ -104,7 +104,7 @@ pub(crate) async fn leave(
 pub(crate) async fn connect(
     State(meetings): Shared,
     LinkHolder(holder): LinkHolder,
-    Path((_, seat, session)): Path<(String, String, SeatSession)>,
+    Path((_, seat, session)): Path<(String, String, ParticipantSession)>,
     guest: Guest,
     offer: String,
 ) -> Result<Response, Problem> {
@@ -116,7 +116,7 @@ pub(crate) async fn connect(
 pub(crate) async fn disconnect(
     State(meetings): Shared,
     LinkHolder(holder): LinkHolder,
-    Path((_, seat, session)): Path<(String, String, SeatSession)>,
+    Path((_, seat, session)): Path<(String, String, ParticipantSession)>,
 ) -> Result<NoContent, Problem> {
     meetings.disconnect(&holder, seat_id(&seat)?, session).await.map(|()| NoContent)
 }

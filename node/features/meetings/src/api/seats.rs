@@ -11,26 +11,26 @@ use weir_http::problem::Problem;
 use weir_model::text;
 
 use crate::problems;
-use crate::room::{SeatState, SeatSwitches};
-use crate::rules::scene::SeatId;
-use crate::seating::{Holder, SeatSession};
+use crate::room::{ParticipantState, ParticipantSwitches};
+use crate::rules::scene::ParticipantId;
+use crate::seating::{Holder, ParticipantSession};
 use crate::state::{Meetings, Shared};
 
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct SeatRequest {
+pub(crate) struct ParticipantRequest {
     /// Only guests need it: 16 to 64 random characters that their browser keeps.
     pub(super) device: Option<String>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
-pub(crate) struct SeatQuery {
+pub(crate) struct ParticipantQuery {
     /// The version that the page has. The answer waits up to 10 s for another.
     pub(super) after: Option<u64>,
 }
 
-pub(super) fn seat_id(text: &str) -> Result<SeatId, Problem> {
-    SeatId::read(text).ok_or_else(problems::seat_unknown)
+pub(super) fn seat_id(text: &str) -> Result<ParticipantId, Problem> {
+    ParticipantId::read(text).ok_or_else(problems::seat_unknown)
 }
 
 pub(super) fn sdp(answer: String) -> Response {
@@ -51,8 +51,8 @@ pub(crate) async fn take(
     State(meetings): Shared,
     Path(named): Path<String>,
     headers: HeaderMap,
-    Json(_): Json<SeatRequest>,
-) -> Result<Json<SeatState>, Problem> {
+    Json(_): Json<ParticipantRequest>,
+) -> Result<Json<ParticipantState>, Problem> {
     let (holder, who) = (holder(&meetings, &named, &headers).await?, author(&meetings, &headers)?);
     if !meetings.standing(&holder.meeting, who.person.as_ref()).may_join {
         return Err(Problem::denied(text!(
@@ -66,9 +66,9 @@ pub(crate) async fn take(
 pub(crate) async fn state(
     State(meetings): Shared,
     Path((named, seat)): Path<(String, String)>,
-    Query(SeatQuery { after }): Query<SeatQuery>,
+    Query(ParticipantQuery { after }): Query<ParticipantQuery>,
     headers: HeaderMap,
-) -> Result<Json<SeatState>, Problem> {
+) -> Result<Json<ParticipantState>, Problem> {
     let (before, seat) = (holder(&meetings, &named, &headers).await?, seat_id(&seat)?);
     meetings.await_news(&before, seat, after).await?;
     meetings.seat_state(&holder(&meetings, &named, &headers).await?, seat, after).map(Json)
@@ -78,7 +78,7 @@ pub(crate) async fn switch(
     State(meetings): Shared,
     Path((named, seat)): Path<(String, String)>,
     headers: HeaderMap,
-    Json(switches): Json<SeatSwitches>,
+    Json(switches): Json<ParticipantSwitches>,
 ) -> Result<NoContent, Problem> {
     let holder = holder(&meetings, &named, &headers).await?;
     meetings.switch(&holder, seat_id(&seat)?, switches).map(|()| NoContent)
@@ -95,7 +95,7 @@ pub(crate) async fn leave(
 
 pub(crate) async fn connect(
     State(meetings): Shared,
-    Path((named, seat, session)): Path<(String, String, SeatSession)>,
+    Path((named, seat, session)): Path<(String, String, ParticipantSession)>,
     headers: HeaderMap,
     offer: String,
 ) -> Result<Response, Problem> {
@@ -105,7 +105,7 @@ pub(crate) async fn connect(
 
 pub(crate) async fn disconnect(
     State(meetings): Shared,
-    Path((named, seat, session)): Path<(String, String, SeatSession)>,
+    Path((named, seat, session)): Path<(String, String, ParticipantSession)>,
     headers: HeaderMap,
 ) -> Result<NoContent, Problem> {
     let holder = holder(&meetings, &named, &headers).await?;

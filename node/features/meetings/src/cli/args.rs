@@ -98,7 +98,7 @@ pub enum MeetingCommand {
         #[arg(long, value_name = "https://HOST")]
         origin: Option<String>,
     },
-    /// Send a link by SMS / 用短信发送链接
+    /// Send a meeting's link by SMS / 用短信发送会商链接
     Sms {
         #[command(flatten)]
         one: OneMeeting,

@@ -23,7 +23,9 @@ use weir_video::Watch;
 
 use self::showing::StreamReport;
 use crate::rules::layout::Layouts;
-use crate::rules::scene::{Layer, Layout, Picture, Scene, SeatSource, SendRates, Sent, Viewer};
+use crate::rules::scene::{
+    Layer, Layout, ParticipantSource, Picture, Scene, SendRates, Sent, Viewer,
+};
 
 const STILL_TIMEOUT: Duration = Duration::from_secs(4);
 /// A camera that is recorded on events is asked to record this long, again and again while it is
@@ -57,7 +59,7 @@ impl Lanes {
     }
 
     /// Replaces the sources of all meetings at all sites. Those of this site are recorded.
-    pub(crate) fn set_sources(&self, sources: Vec<SeatSource>) {
+    pub(crate) fn set_sources(&self, sources: Vec<ParticipantSource>) {
         let screens = sources.iter().filter(|one| one.sent == Sent::Screen);
         *lock(&self.screens) = screens.map(|one| one.id.clone()).collect();
         self.video.set_seat_sources(sources.into_iter().map(|one| (one.id, one.site)).collect());

@@ -2,29 +2,29 @@
 
 use weir_video::FeedDemand;
 
-use crate::rules::layout::{LARGE_KBIT_S, SMALL_KBIT_S};
+use crate::rules::layout::{LARGE_KBIT_S_MAX, SMALL_KBIT_S_MAX};
 use crate::rules::scene::SendRates;
 
 /// A large layer that nobody sees goes on for the recording, and is there when its sender speaks.
-const UNSEEN_LARGE_KBIT_S: u32 = 200;
-const SCREEN_KBIT_S: u32 = 900;
+const UNSEEN_LARGE_KBIT_S_MAX: u32 = 200;
+const SCREEN_KBIT_S_MAX: u32 = 900;
 /// What a link carries changes all the time, and each new rate is a message to the page.
-const LARGE_STEP_KBIT_S: u32 = 50;
-const SMALL_STEP_KBIT_S: u32 = 10;
+const LARGE_KBIT_S_STEP: u32 = 50;
+const SMALL_KBIT_S_STEP: u32 = 10;
 
 /// `demand`: what is wanted of the source's main stream.
 pub(super) fn told(demand: FeedDemand, is_screen: bool) -> SendRates {
     let large = match (is_screen, demand.is_watched) {
-        (true, _) => SCREEN_KBIT_S,
-        (false, true) => LARGE_KBIT_S,
-        (false, false) => UNSEEN_LARGE_KBIT_S,
+        (true, _) => SCREEN_KBIT_S_MAX,
+        (false, true) => LARGE_KBIT_S_MAX,
+        (false, false) => UNSEEN_LARGE_KBIT_S_MAX,
     };
     let within = |most: u32, limit: Option<u32>, step: u32| {
         limit.map_or(most, |limit| most.min(limit / step * step))
     };
     SendRates {
-        large_kbit_s: within(large, demand.large_kbit_s, LARGE_STEP_KBIT_S),
-        small_kbit_s: within(SMALL_KBIT_S, demand.small_kbit_s, SMALL_STEP_KBIT_S),
+        large_kbit_s: within(large, demand.large_kbit_s, LARGE_KBIT_S_STEP),
+        small_kbit_s: within(SMALL_KBIT_S_MAX, demand.small_kbit_s, SMALL_KBIT_S_STEP),
     }
 }
 

@@ -36,7 +36,7 @@ pub(crate) struct MeetingLines {
 
 /// Who has a seat.
 #[derive(Debug, Clone)]
-pub(crate) struct SeatParty {
+pub(crate) struct LineParty {
     pub(crate) conference: ConferenceId,
     pub(crate) root: SiteId,
     /// His name in the conference: a person's id, a number, or any other name that is unique.
@@ -102,13 +102,13 @@ impl MeetingLines {
     }
 
     /// It takes one of the node's lines only from its first offer on.
-    pub(crate) fn open(&self, party: SeatParty) -> SeatLine {
+    pub(crate) fn open(&self, party: LineParty) -> MeetingLine {
         let (who, name) = (party.who.clone(), party.name.clone());
         let holder = SeatHolder { conference: party.conference.0, who, name };
         let parts = self.phones.clone().zip(self.conferences.clone());
         let tasks = &self.exchange.sites.tasks;
         let seat = parts.map(|(phones, all)| BrowserSeat::new(holder, phones, all, tasks));
-        SeatLine {
+        MeetingLine {
             lines: self.clone(),
             party,
             seat,
@@ -123,16 +123,16 @@ impl MeetingLines {
 }
 
 /// One seat's sound. Dropping it hangs up.
-pub(crate) struct SeatLine {
+pub(crate) struct MeetingLine {
     lines: MeetingLines,
-    party: SeatParty,
+    party: LineParty,
     /// `None`: the node's file lacks `[sip]` or `[webrtc]`.
     seat: Option<BrowserSeat>,
     /// The state without one.
     unconnected: watch::Sender<LineState>,
 }
 
-impl SeatLine {
+impl MeetingLine {
     pub(crate) fn state(&self) -> watch::Receiver<LineState> {
         self.seat.as_ref().map_or_else(|| self.unconnected.subscribe(), BrowserSeat::state)
     }
@@ -175,7 +175,7 @@ impl SeatLine {
 
     /// An invitation would undo a removal, so a member who was removed gets no further.
     async fn enter(&self) -> Result<ConferenceView, Problem> {
-        let SeatParty { conference, root, who, .. } = &self.party;
+        let LineParty { conference, root, who, .. } = &self.party;
         let view = self.lines.take_part(*conference, root).await?.borrow().clone();
         if view.removed.contains(who) {
             return Err(Problem::denied(text!(

@@ -11,22 +11,22 @@ site = "HQ"
 kind = "trunk"
 
 [[extension]]
-number = "1872"
+number = "5872"
 site = "R3"
 kind = "desk_phone"
 
 [[person]]
 id = "dam.keeper"
 name = "守坝员"
-contacts = { extension = "1872", mobile = "13900000001" }
+contacts = { extension = "5872", mobile = "13900000001" }
 
 [[person]]
 id = "no.number"
 name = "无号码"
 "#;
 
-fn seat(rig: &Rig, who: &str, phone: Option<&str>) -> SeatLine {
-    MeetingLines::new(&ExchangeApi::without_telephones(&rig.core)).open(SeatParty {
+fn seat(rig: &Rig, who: &str, phone: Option<&str>) -> MeetingLine {
+    MeetingLines::new(&ExchangeApi::without_telephones(&rig.core)).open(LineParty {
         conference: ConferenceId(7),
         root: "HQ".parse().unwrap(),
         who: who.into(),
@@ -43,7 +43,7 @@ fn a_person_is_rung_at_his_site_and_on_his_mobile_while_that_is_cut_off() {
         let first = way.dials[0].clone();
         Some(format!("{} {} {}", way.who, way.site, first.dial.unwrap_or(first.number)))
     };
-    assert_eq!(rung("dam.keeper", None, "").unwrap(), "dam.keeper R3 1872");
+    assert_eq!(rung("dam.keeper", None, "").unwrap(), "dam.keeper R3 5872");
     let mobile = rung("dam.keeper", None, "R3").unwrap();
     assert!(mobile.starts_with("dam.keeper HQ ") && mobile.ends_with("13900000001"), "{mobile}");
     assert_eq!(rung("专家", Some("13900000002"), "").unwrap(), "专家 HQ 13900000002");

@@ -7,20 +7,20 @@ use serde::{Deserialize, Serialize};
 use weir_model::id::{ConferenceId, Hash, RecordId};
 
 use super::record::{PassId, Ruling, Verdict, console_pass};
-use super::scene::SeatId;
+use super::scene::ParticipantId;
 
 /// Seats of one node, those in lobbies included.
 pub(crate) const SEATS_MAX: usize = 192;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum SeatPhase {
+pub(crate) enum ParticipantPhase {
     Lobby,
     Refused,
     In,
 }
 
-impl SeatPhase {
+impl ParticipantPhase {
     /// `is_removed`: the conference has put the seat's person out.
     pub(crate) fn of(is_guest: bool, verdict: Option<&Verdict>, is_removed: bool) -> Self {
         match verdict.map(|verdict| verdict.ruling) {
@@ -42,26 +42,26 @@ pub(crate) struct GuestNote {
 
 /// What all sites know of a seat.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct SeatNote {
+pub(crate) struct ParticipantNote {
     pub(crate) who: String,
     /// `None`: it is a console's.
     pub(crate) guest: Option<GuestNote>,
-    pub(crate) phase: SeatPhase,
+    pub(crate) phase: ParticipantPhase,
     pub(crate) has_camera: bool,
     pub(crate) has_screen: bool,
     /// Its own microphone is switched off.
     pub(crate) is_silent: bool,
 }
 
-impl SeatNote {
+impl ParticipantNote {
     pub(crate) fn pass(&self) -> PassId {
         self.guest.as_ref().map_or_else(|| console_pass(&self.who), |guest| guest.pass)
     }
 }
 
-pub(crate) type SeatNotes = BTreeMap<SeatId, SeatNote>;
+pub(crate) type ParticipantNotes = BTreeMap<ParticipantId, ParticipantNote>;
 
-fn digest(seats: &SeatNotes) -> [u8; 8] {
+fn digest(seats: &ParticipantNotes) -> [u8; 8] {
     let bytes = serde_json::to_vec(&Vec::from_iter(seats)).unwrap_or_default();
     Hash::of(&[b"seats", &bytes]).0.first_chunk().copied().unwrap_or_default()
 }
@@ -72,8 +72,8 @@ pub(crate) struct SeatsNotice {
     pub(crate) conference: ConferenceId,
     /// The changes start from no seats, whatever the other site has.
     is_whole: bool,
-    changed: Vec<(SeatId, SeatNote)>,
-    gone: Vec<SeatId>,
+    changed: Vec<(ParticipantId, ParticipantNote)>,
+    gone: Vec<ParticipantId>,
     /// The digest of all seats after the changes.
     digest: [u8; 8],
 }
@@ -89,7 +89,11 @@ weir_model::stored! {
 
 impl SeatsNotice {
     /// `told`: what the other site has confirmed.
-    pub(crate) fn new(conference: ConferenceId, told: &SeatNotes, now: &SeatNotes) -> Self {
+    pub(crate) fn new(
+        conference: ConferenceId,
+        told: &ParticipantNotes,
+        now: &ParticipantNotes,
+    ) -> Self {
         let changed = now.iter().filter(|(id, seat)| told.get(id) != Some(seat));
         Self {
             conference,
@@ -101,8 +105,8 @@ impl SeatsNotice {
     }
 
     /// `None`: `known` is not what the sender takes it for.
-    pub(crate) fn applied_to(self, known: &SeatNotes) -> Option<SeatNotes> {
-        let mut seats = if self.is_whole { SeatNotes::new() } else { known.clone() };
+    pub(crate) fn applied_to(self, known: &ParticipantNotes) -> Option<ParticipantNotes> {
+        let mut seats = if self.is_whole { ParticipantNotes::new() } else { known.clone() };
         seats.retain(|id, _| !self.gone.contains(id));
         seats.extend(self.changed);
         (seats.len() <= SEATS_MAX && digest(&seats) == self.digest).then_some(seats)

@@ -10,9 +10,9 @@ use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 
 use super::meeting::Meeting;
-use super::notice::{SeatNote, SeatPhase};
+use super::notice::{ParticipantNote, ParticipantPhase};
 use super::record::PassHolder;
-use super::scene::{Picture, Present, Scene, SeatId, Sent, Shown};
+use super::scene::{ParticipantId, Picture, Present, Scene, Sent, Shown};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -43,13 +43,13 @@ pub(crate) struct MeetingPerson {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct SiteSeat<'a> {
+pub(crate) struct SiteParticipant<'a> {
     pub(crate) site: &'a SiteId,
-    pub(crate) id: SeatId,
-    pub(crate) note: &'a SeatNote,
+    pub(crate) id: ParticipantId,
+    pub(crate) note: &'a ParticipantNote,
 }
 
-impl SiteSeat<'_> {
+impl SiteParticipant<'_> {
     pub(crate) fn holder(&self) -> PassHolder {
         let link = self.note.guest.as_ref().map(|guest| guest.link);
         PassHolder { pass: self.note.pass(), link, site: self.site.clone() }
@@ -88,17 +88,17 @@ pub(crate) struct Gathering<'a> {
     pub(crate) meeting: &'a Meeting,
     /// `None`: this site takes no part in the conference.
     pub(crate) view: Option<&'a ConferenceView>,
-    pub(crate) seats: Vec<SiteSeat<'a>>,
+    pub(crate) seats: Vec<SiteParticipant<'a>>,
 }
 
-struct Participant<'a> {
+struct GatheredPerson<'a> {
     who: &'a str,
     site: &'a SiteId,
     member: Option<&'a MemberView>,
-    seat: Option<SiteSeat<'a>>,
+    seat: Option<SiteParticipant<'a>>,
 }
 
-impl Participant<'_> {
+impl GatheredPerson<'_> {
     fn has_joined(&self) -> bool {
         self.member.is_some_and(|one| one.state == MemberState::Joined)
     }
@@ -118,7 +118,10 @@ impl<'a> Gathering<'a> {
         listed.or_else(seated).or_else(radio).or_else(linked).unwrap_or_else(|| who.to_owned())
     }
 
-    pub(crate) fn in_phase(&self, phase: SeatPhase) -> impl Iterator<Item = &SiteSeat<'a>> {
+    pub(crate) fn in_phase(
+        &self,
+        phase: ParticipantPhase,
+    ) -> impl Iterator<Item = &SiteParticipant<'a>> {
         self.seats.iter().filter(move |seat| seat.note.phase == phase)
     }
 
@@ -137,25 +140,25 @@ impl<'a> Gathering<'a> {
     }
 
     /// A seat in reach is preferred, then the one that has the person's sound.
-    fn seat_of(&self, who: &str, member: Option<&MemberView>) -> Option<SiteSeat<'a>> {
-        let seats = self.in_phase(SeatPhase::In).filter(|seat| seat.note.who == who);
+    fn seat_of(&self, who: &str, member: Option<&MemberView>) -> Option<SiteParticipant<'a>> {
+        let seats = self.in_phase(ParticipantPhase::In).filter(|seat| seat.note.who == who);
         let has_sound = |site: &SiteId| member.is_some_and(|one| one.is_seat && one.site == *site);
-        let worth = |seat: &&SiteSeat<'a>| {
+        let worth = |seat: &&SiteParticipant<'a>| {
             (!self.is_cut_off(seat.site), has_sound(seat.site), seat.note.has_camera)
         };
         seats.max_by_key(worth).copied()
     }
 
-    fn participants(&self) -> Vec<Participant<'a>> {
+    fn participants(&self) -> Vec<GatheredPerson<'a>> {
         let members = self.view.into_iter().flat_map(|view| &view.members);
-        let seated = self.in_phase(SeatPhase::In).map(|seat| seat.note.who.as_str());
+        let seated = self.in_phase(ParticipantPhase::In).map(|seat| seat.note.who.as_str());
         let mut all = BTreeMap::new();
         for who in members.map(|one| one.who.as_str()).chain(seated) {
             all.entry(who).or_insert_with(|| {
                 let member = member(self.view, who);
                 let seat = self.seat_of(who, member);
                 let site = seat.map(|seat| seat.site).or(member.map(|one| &one.site))?;
-                Some(Participant { who, site, member, seat })
+                Some(GatheredPerson { who, site, member, seat })
             });
         }
         all.into_values().flatten().collect()
@@ -172,7 +175,7 @@ impl<'a> Gathering<'a> {
         self.participants().iter().map(|one| self.person(one)).collect()
     }
 
-    fn person(&self, one: &Participant<'_>) -> MeetingPerson {
+    fn person(&self, one: &GatheredPerson<'_>) -> MeetingPerson {
         let is_on_telephone = one.has_joined() && one.member.is_some_and(|one| !one.is_seat);
         let has_browser = one.seat.is_some() || one.member.is_some_and(|one| one.is_seat);
         let note = one.seat.map(|seat| seat.note);
@@ -200,7 +203,7 @@ impl<'a> Gathering<'a> {
         let (record, speaking) = (&self.meeting.record, self.speaking());
         let all = self.participants();
         let there = all.iter().filter(|one| one.has_joined() || one.seat.is_some());
-        let present = |one: &Participant<'_>| Present {
+        let present = |one: &GatheredPerson<'_>| Present {
             who: one.who.to_owned(),
             site: one.site.clone(),
             is_speaking: speaking.iter().any(|who| who == one.who),

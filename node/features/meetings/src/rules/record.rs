@@ -11,7 +11,7 @@ use weir_model::id::{
 };
 use weir_model::record::{RecordEntry, RecordState};
 
-use super::scene::{Picture, SeatId, Sent};
+use super::scene::{ParticipantId, Picture, Sent};
 
 pub(crate) fn derived_id(parts: &[&[u8]]) -> RecordId {
     RecordId(Hash::of(parts).0.first_chunk().copied().unwrap_or_default())
@@ -125,7 +125,7 @@ pub(crate) enum MeetingEvent {
     },
     /// The further texts are the name and the member.
     Sending {
-        seat: SeatId,
+        seat: ParticipantId,
         sent: Sent,
     },
     /// Each further text is a member who took part.
@@ -153,7 +153,7 @@ pub(crate) struct LinkRecord {
     pub(crate) sms: BTreeMap<RequestKey, SmsRecord>,
 }
 
-/// Of two with the same stamp the sterner one stands.
+/// If two have the same stamp, the sterner one stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Ruling {
@@ -209,7 +209,7 @@ pub(crate) struct MeetingRecord {
     pub(crate) verdicts: BTreeMap<PassId, Verdict>,
     pub(crate) pin: Pin,
     pub(crate) presentation: Presentation,
-    pub(crate) senders: BTreeMap<(SeatId, Sent), MeetingEntry>,
+    pub(crate) senders: BTreeMap<(ParticipantId, Sent), MeetingEntry>,
     /// When each was first shown.
     pub(crate) cameras: BTreeMap<Picture, Option<MeetingEntry>>,
     pub(crate) ended: Option<MeetingEntry>,

@@ -11,15 +11,15 @@ pub(crate) const SLOTS: usize = 9;
 
 /// It is random, so it is unique among all sites and all lives of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(crate) struct SeatId(pub(crate) u64);
+pub(crate) struct ParticipantId(pub(crate) u64);
 
-impl fmt::Display for SeatId {
+impl fmt::Display for ParticipantId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:016x}", self.0)
     }
 }
 
-impl SeatId {
+impl ParticipantId {
     pub(crate) fn read(text: &str) -> Option<Self> {
         u64::from_str_radix(text, 16).ok().map(Self)
     }
@@ -76,7 +76,7 @@ pub(crate) struct Scene {
 /// An admitted seat of this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Viewer {
-    pub(crate) seat: SeatId,
+    pub(crate) seat: ParticipantId,
     pub(crate) who: String,
     /// How many slots its page can show, the large one included.
     pub(crate) tiles: usize,
@@ -86,7 +86,7 @@ pub(crate) struct Viewer {
 
 /// A source that a seat of any site may send.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct SeatSource {
+pub(crate) struct ParticipantSource {
     pub(crate) id: CameraId,
     pub(crate) site: SiteId,
     pub(crate) sent: Sent,
@@ -94,7 +94,7 @@ pub(crate) struct SeatSource {
 
 /// The most that each layer should send. At 0 it is switched off.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, JsonSchema)]
-#[schemars(rename = "SeatRates")]
+#[schemars(rename = "ParticipantRates")]
 pub(crate) struct SendRates {
     pub(crate) large_kbit_s: u32,
     pub(crate) small_kbit_s: u32,

@@ -11,12 +11,14 @@ use weir_model::record::RecordState;
 use super::conference;
 use crate::links::MeetingSms;
 use crate::rules::meeting::{Meeting, stamp_after};
-use crate::rules::notice::{SeatNote, SeatNotes, SeatPhase, SeatsNotice, SeatsReceipt};
+use crate::rules::notice::{
+    ParticipantNote, ParticipantNotes, ParticipantPhase, SeatsNotice, SeatsReceipt,
+};
 use crate::rules::record::{
     MeetingEntry, MeetingEvent, MeetingRecord, MeetingTerms, PassHolder, Ruling, Verdict,
 };
 use crate::rules::rights::Standing;
-use crate::rules::scene::SeatId;
+use crate::rules::scene::ParticipantId;
 
 const PASS: RecordId = RecordId([3; 16]);
 
@@ -106,10 +108,10 @@ fn a_removal_lapses_with_a_new_invitation_and_a_guest_then_waits_again() {
     let (name, who) = Default::default();
     let removal = Verdict { stamp: WallMs(1), ruling: Ruling::Removed, holder, name, who };
     let phases = |is_removed| {
-        [false, true].map(|is_guest| SeatPhase::of(is_guest, Some(&removal), is_removed))
+        [false, true].map(|is_guest| ParticipantPhase::of(is_guest, Some(&removal), is_removed))
     };
-    assert_eq!(phases(true), [SeatPhase::Refused; 2]);
-    assert_eq!(phases(false), [SeatPhase::In, SeatPhase::Lobby]);
+    assert_eq!(phases(true), [ParticipantPhase::Refused; 2]);
+    assert_eq!(phases(false), [ParticipantPhase::In, ParticipantPhase::Lobby]);
 }
 
 #[test]
@@ -119,24 +121,31 @@ fn messages_read_as_they_were_written() {
     check("meeting-sms", encode::<MeetingSms>, decode);
 }
 
-fn note(id: u64, has_camera: bool) -> (SeatId, SeatNote) {
-    let (who, phase) = (format!("person.{id}"), SeatPhase::In);
+fn note(id: u64, has_camera: bool) -> (ParticipantId, ParticipantNote) {
+    let (who, phase) = (format!("person.{id}"), ParticipantPhase::In);
     (
-        SeatId(id),
-        SeatNote { who, guest: None, phase, has_camera, has_screen: false, is_silent: false },
+        ParticipantId(id),
+        ParticipantNote {
+            who,
+            guest: None,
+            phase,
+            has_camera,
+            has_screen: false,
+            is_silent: false,
+        },
     )
 }
 
 #[test]
 fn one_change_among_fifty_seats_costs_a_link_some_dozen_bytes() {
-    let before: SeatNotes = (0..50).map(|id| note(id, true)).collect();
+    let before: ParticipantNotes = (0..50).map(|id| note(id, true)).collect();
     let after = before.clone().into_iter().chain([note(7, false)]).collect();
     assert!(encode(&SeatsNotice::new(ConferenceId(7), &before, &after)).unwrap().len() < 64);
 }
 
-fn seats() -> impl Strategy<Value = SeatNotes> {
+fn seats() -> impl Strategy<Value = ParticipantNotes> {
     let one = (0..6_u64, any::<bool>()).prop_map(|(id, has_camera)| note(id, has_camera));
-    prop::collection::vec(one, 0..6).prop_map(SeatNotes::from_iter)
+    prop::collection::vec(one, 0..6).prop_map(ParticipantNotes::from_iter)
 }
 
 proptest! {

@@ -10,9 +10,11 @@ use weir_model::id::{ConferenceId, RecordId};
 
 use super::{Bench, DEVICE, MEETING, member};
 use crate::api::PATH;
-use crate::rules::notice::{GuestNote, SeatNote, SeatNotes, SeatPhase, SeatsNotice, SeatsReceipt};
+use crate::rules::notice::{
+    GuestNote, ParticipantNote, ParticipantNotes, ParticipantPhase, SeatsNotice, SeatsReceipt,
+};
 use crate::rules::record::Ruling;
-use crate::rules::scene::SeatId;
+use crate::rules::scene::ParticipantId;
 
 fn column(rows: &Value, key: &str) -> Value {
     rows.as_array().unwrap().iter().map(|row| row[key].clone()).collect()
@@ -191,17 +193,18 @@ fn another_sites_guests_wait_in_the_lobby_and_are_marked_while_it_is_cut_off() {
     let (link, pass) = (RecordId([1; 16]), RecordId([2; 16]));
     let tell = |phase| {
         let guest = Some(GuestNote { link, pass, name: "张队长".into() });
-        let (who, has_camera) = ("guest-01".into(), phase == SeatPhase::In);
-        let note = SeatNote { who, guest, phase, has_camera, has_screen: false, is_silent: false };
-        let seats = [(SeatId(9), note)].into();
-        let notice = SeatsNotice::new(ConferenceId(7), &SeatNotes::new(), &seats);
+        let (who, has_camera) = ("guest-01".into(), phase == ParticipantPhase::In);
+        let note =
+            ParticipantNote { who, guest, phase, has_camera, has_screen: false, is_silent: false };
+        let seats = [(ParticipantId(9), note)].into();
+        let notice = SeatsNotice::new(ConferenceId(7), &ParticipantNotes::new(), &seats);
         let heard = async { bench.meetings.hear_of_seats("R3".parse().unwrap(), notice) };
         assert_eq!(bench.rig.block_on(heard), Some(SeatsReceipt(true)));
     };
-    tell(SeatPhase::Lobby);
+    tell(ParticipantPhase::Lobby);
     assert_eq!(column(&bench.shown()["lobby"], "site"), json!(["R3"]));
     bench.admit();
-    tell(SeatPhase::In);
+    tell(ParticipantPhase::In);
     bench.change(|view| {
         view.members.push(member("guest-01", "R3", MemberState::Joined));
         view.missing.insert("R3".parse().unwrap());

@@ -9,20 +9,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use weir_model::id::SiteId;
 
 use super::scene::{
-    Layer, Layout, Picture, Present, Reduction, SLOTS, Scene, SeatId, Showing, Subject, Tile,
-    Viewer,
+    Layer, Layout, ParticipantId, Picture, Present, Reduction, SLOTS, Scene, Showing, Subject,
+    Tile, Viewer,
 };
 
 /// A speaker stays chosen at least so long.
-const SPEAKER_HOLD_MS: u64 = 2_000;
+const SPEAKER_HOLD_DURATION_MS: u64 = 2_000;
 /// The most that a sender is told to spend on each layer of its camera.
-pub(crate) const LARGE_KBIT_S: u32 = 700;
-pub(crate) const SMALL_KBIT_S: u32 = 80;
+pub(crate) const LARGE_KBIT_S_MAX: u32 = 700;
+pub(crate) const SMALL_KBIT_S_MAX: u32 = 80;
 /// A viewer gets more only when it fits this part of his bandwidth, so that tiles do not flicker.
 const STEP_UP_PERCENT: u64 = 85;
 
 #[derive(Debug)]
-struct SeatMemory {
+struct ViewerMemory {
     layout: Layout,
     budget_kbit_s: Option<u32>,
 }
@@ -33,7 +33,7 @@ pub(crate) struct Layouts {
     /// Those present who were chosen as the speaker, the last one first.
     speakers: Vec<String>,
     held_until_ms: u64,
-    seats: BTreeMap<SeatId, SeatMemory>,
+    seats: BTreeMap<ParticipantId, ViewerMemory>,
 }
 
 impl Layouts {
@@ -55,7 +55,7 @@ impl Layouts {
             let mut tiles = chosen(&ranked, scene, viewer);
             fit(&mut tiles, budget_kbit_s.unwrap_or(u32::MAX));
             let layout = placed(tiles, before.map(|one| &one.layout), viewer.tiles);
-            self.seats.insert(viewer.seat, SeatMemory { layout: layout.clone(), budget_kbit_s });
+            self.seats.insert(viewer.seat, ViewerMemory { layout: layout.clone(), budget_kbit_s });
             layout
         };
         viewers.iter().map(arrange).collect()
@@ -69,7 +69,7 @@ impl Layouts {
         if let Some(next) = speaking.next().filter(|_| !goes_on && now_ms >= self.held_until_ms) {
             self.speakers.retain(|who| *who != next.who);
             self.speakers.insert(0, next.who.clone());
-            self.held_until_ms = now_ms + SPEAKER_HOLD_MS;
+            self.held_until_ms = now_ms + SPEAKER_HOLD_DURATION_MS;
         }
     }
 
@@ -144,12 +144,12 @@ fn chosen(ranked: &[Tile], scene: &Scene, viewer: &Viewer) -> Vec<Tile> {
 /// Spends a viewer's bandwidth on his tiles in their order.
 fn fit(tiles: &mut [Tile], mut left_kbit_s: u32) {
     for (at, tile) in tiles.iter_mut().enumerate().filter(|(_, tile)| tile.picture.is_some()) {
-        if at == 0 && left_kbit_s >= LARGE_KBIT_S {
+        if at == 0 && left_kbit_s >= LARGE_KBIT_S_MAX {
             tile.layer = Layer::Large;
-            left_kbit_s -= LARGE_KBIT_S;
-        } else if left_kbit_s >= SMALL_KBIT_S {
+            left_kbit_s -= LARGE_KBIT_S_MAX;
+        } else if left_kbit_s >= SMALL_KBIT_S_MAX {
             tile.why = (at == 0).then_some(Reduction::Bandwidth);
-            left_kbit_s -= SMALL_KBIT_S;
+            left_kbit_s -= SMALL_KBIT_S_MAX;
         } else {
             leave_to_sound(tile, Reduction::Bandwidth);
         }

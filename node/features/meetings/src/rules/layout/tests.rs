@@ -42,7 +42,7 @@ impl Bench {
 
     fn layout(&mut self, who: &str) -> Layout {
         let (tiles, kbit_s) = (self.tiles, self.kbit_s);
-        let viewer = Viewer { seat: SeatId(1), who: who.into(), tiles, kbit_s };
+        let viewer = Viewer { seat: ParticipantId(1), who: who.into(), tiles, kbit_s };
         let is_at_dam = self.is_at_dam;
         let dish_of =
             |site: &SiteId| ((site.as_str() == "dam") != is_at_dam).then(|| "dam".parse().unwrap());
