@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 /// Between two samples.
 pub(super) const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
-/// Reports come at uneven times, so several samples are judged together.
-const SAMPLES_MAX: usize = 3;
+/// Trouble that lasts for fewer samples is no limit.
+const TROUBLED_SAMPLES_MAX: usize = 3;
 /// Less loss is that of a radio link, which retransmission repairs.
 const LOSS_MAX_PERCENT: u64 = 15;
 /// Fewer packets say nothing about loss.
@@ -44,6 +44,12 @@ pub(super) struct DeliverySample {
     pub(super) round_trip: Option<Duration>,
 }
 
+impl DeliverySample {
+    fn is_lossy(&self) -> bool {
+        self.lost_packets * 100 > self.reported_packets * LOSS_MAX_PERCENT
+    }
+}
+
 #[derive(Debug, Clone, Copy)]
 struct Limit {
     kbit_s: u32,
@@ -52,10 +58,10 @@ struct Limit {
 
 #[derive(Debug, Default)]
 pub(super) struct ViewerBandwidth {
-    samples: VecDeque<DeliverySample>,
+    /// The newest samples since the last good one.
+    troubled: VecDeque<DeliverySample>,
     shortest_round_trip: Option<Duration>,
-    /// The last round trip, if it was spent in a queue.
-    queued_round_trip: Option<Duration>,
+    last_round_trip: Duration,
     limit: Option<Limit>,
     cut_at: Option<Instant>,
     raised_at: Option<Instant>,
@@ -73,44 +79,56 @@ impl ViewerBandwidth {
         if self.cut_at.is_some_and(|at| now < at + SETTLE_DELAY) {
             return;
         }
-        if self.samples.len() >= SAMPLES_MAX {
-            self.samples.pop_front();
+        if self.troubled.len() >= TROUBLED_SAMPLES_MAX {
+            self.troubled.pop_front();
         }
-        self.samples.push_back(sample);
-        let (reported, lost) =
-            (self.sum(|one| one.reported_packets), self.sum(|one| one.lost_packets));
-        let is_lossy = reported >= PACKETS_MIN && lost * 100 > reported * LOSS_MAX_PERCENT;
-        if (is_lossy || is_queued) && self.samples.len() == SAMPLES_MAX {
-            self.cut(now, reported.saturating_sub(lost));
-        } else if let Some(limit) = self.limit.filter(|limit| now >= limit.raise_at) {
-            let raised =
-                Limit { kbit_s: limit.kbit_s * 3 / 2 + 50, raise_at: now + RAISE_INTERVAL };
-            self.limit = (raised.kbit_s <= KBIT_S_MAX).then_some(raised);
-            self.raised_at = Some(now);
+        // Reports come at uneven times, so a sample without one is neither good nor bad.
+        let goes_on = sample.reported_packets == 0 && self.reported_packets() > 0;
+        if !is_queued && !sample.is_lossy() && !goes_on {
+            self.troubled.clear();
+            return self.raise(now);
+        }
+        self.troubled.push_back(sample);
+        let is_lossy = sample.is_lossy() && self.reported_packets() >= PACKETS_MIN;
+        if (is_lossy || is_queued) && self.troubled.len() == TROUBLED_SAMPLES_MAX {
+            self.cut(now);
         }
     }
 
-    fn sum(&self, part: impl Fn(&DeliverySample) -> u64) -> u64 {
-        self.samples.iter().map(part).sum()
+    fn reported_packets(&self) -> u64 {
+        self.troubled.iter().map(|sample| sample.reported_packets).sum()
     }
 
-    /// Whether this round trip and the one before were spent in a queue that does not drain.
+    /// Whether it was spent in a queue that does not drain.
     fn is_queued(&mut self, round_trip: Duration) -> bool {
         let drifted = self.shortest_round_trip.map(|shortest| shortest + ROUND_TRIP_DRIFT);
         let shortest = drifted.map_or(round_trip, |shortest| shortest.min(round_trip));
         self.shortest_round_trip = Some(shortest);
-        let queued = (round_trip > shortest + QUEUE_DELAY_MAX).then_some(round_trip);
-        let before = std::mem::replace(&mut self.queued_round_trip, queued);
-        before.zip(queued).is_some_and(|(before, now)| now + DRAINED_MIN > before)
+        let before = std::mem::replace(&mut self.last_round_trip, round_trip);
+        round_trip > shortest + QUEUE_DELAY_MAX && round_trip + DRAINED_MIN > before
+    }
+
+    fn raise(&mut self, now: Instant) {
+        let Some(limit) = self.limit.filter(|limit| now >= limit.raise_at) else { return };
+        let raised = Limit { kbit_s: limit.kbit_s * 3 / 2 + 50, raise_at: now + RAISE_INTERVAL };
+        self.limit = (raised.kbit_s <= KBIT_S_MAX).then_some(raised);
+        self.raised_at = Some(now);
+    }
+
+    /// The first troubled sample is left out: a part of it was still good.
+    fn arrived_kbit_s(&self) -> u32 {
+        let sum =
+            |part: fn(&DeliverySample) -> u64| self.troubled.iter().skip(1).map(part).sum::<u64>();
+        let packets = sum(|one| one.reported_packets.saturating_sub(one.lost_packets));
+        let packet_bytes = sum(|one| one.sent_bytes) / sum(|one| one.sent_packets).max(1);
+        let span_ms = sum(|_| SAMPLE_INTERVAL.as_millis() as u64).max(1);
+        u32::try_from(packets * packet_bytes * 8 / span_ms).unwrap_or(u32::MAX)
     }
 
     /// To four fifths of what arrived.
-    fn cut(&mut self, now: Instant, arrived_packets: u64) {
-        let packet_bytes = self.sum(|one| one.sent_bytes) / self.sum(|one| one.sent_packets).max(1);
-        let span_ms = SAMPLE_INTERVAL.as_millis() as u64 * SAMPLES_MAX as u64;
-        let arrived =
-            u32::try_from(arrived_packets * packet_bytes * 8 / span_ms).unwrap_or(u32::MAX);
-        let kbit_s = (arrived.min(self.kbit_s().unwrap_or(KBIT_S_MAX)) * 4 / 5).max(KBIT_S_MIN);
+    fn cut(&mut self, now: Instant) {
+        let carried = self.arrived_kbit_s().min(self.kbit_s().unwrap_or(KBIT_S_MAX));
+        let kbit_s = (carried * 4 / 5).max(KBIT_S_MIN);
         self.raise_delay = match self.raised_at.take() {
             Some(at) if now < at + RAISE_TRIAL_DURATION => self.raise_delay * 2,
             Some(_) => RAISE_DELAY,
@@ -119,6 +137,6 @@ impl ViewerBandwidth {
         .clamp(RAISE_DELAY, RAISE_DELAY_MAX);
         self.limit = Some(Limit { kbit_s, raise_at: now + self.raise_delay });
         self.cut_at = Some(now);
-        self.samples.clear();
+        self.troubled.clear();
     }
 }

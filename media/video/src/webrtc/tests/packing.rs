@@ -61,7 +61,7 @@ fn what_no_browser_can_show_is_refused() {
 #[test]
 fn h265_is_cut_behind_its_header_of_two_bytes() {
     let nals = [vec![0x40, 1, 9], vec![0x42, 1, 9], vec![0x44, 1, 9], nal(0x26, 2_002, 0)];
-    let codec = weir_media_rules::video::UnitCodec::H265;
+    let codec = UnitCodec::H265;
     let frame = Packer::default().pack(&VideoUnit { codec, ..unit(UnitKind::Key, 0, &nals) });
     let payloads: Vec<Vec<u8>> = frame.unwrap().payloads.iter().map(|one| one.to_vec()).collect();
     assert_eq!(payloads[..3], nals[..3]);
