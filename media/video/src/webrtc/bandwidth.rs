@@ -20,7 +20,7 @@ const QUEUE_DELAY_MAX: Duration = Duration::from_millis(400);
 /// A round trip that is shorter by this than the one before shows a queue that drains.
 const DRAINED_MIN: Duration = Duration::from_millis(50);
 /// The shortest round trip is forgotten by so much with each report, for the way may change.
-const ROUND_TRIP_DRIFT: Duration = Duration::from_millis(2);
+const ROUND_TRIP_DRIFT_MAX: Duration = Duration::from_millis(2);
 /// After a cut, reports still speak of the time before it.
 const SETTLE_DELAY: Duration = Duration::from_secs(3);
 /// From a cut to the first raise. A raise that fails disturbs the sound, and doubles this.
@@ -101,7 +101,7 @@ impl ViewerBandwidth {
 
     /// Whether it was spent in a queue that does not drain.
     fn is_queued(&mut self, round_trip: Duration) -> bool {
-        let drifted = self.shortest_round_trip.map(|shortest| shortest + ROUND_TRIP_DRIFT);
+        let drifted = self.shortest_round_trip.map(|shortest| shortest + ROUND_TRIP_DRIFT_MAX);
         let shortest = drifted.map_or(round_trip, |shortest| shortest.min(round_trip));
         self.shortest_round_trip = Some(shortest);
         let before = std::mem::replace(&mut self.last_round_trip, round_trip);

@@ -25,8 +25,8 @@ const LONG_PAST_BYTES_MAX: usize = 1_000_000;
 const QUEUED_FRAMES_MAX: usize = 400;
 /// A browser would wait for a frame whose time is further ahead.
 const AHEAD_MAX_MS: u64 = 50;
-/// The slot's clock begins here, so that a past has times before the present.
-const ORIGIN_MS: u64 = 1_000;
+/// The slot's clock begins with this, so that a past has times before the present.
+const PAST_DURATION_MS: u64 = 1_000;
 
 #[derive(Debug, Clone, Copy)]
 enum SlotProgress {
@@ -77,7 +77,7 @@ impl Slot {
 
     fn clock_ms(&self, now: Instant) -> u64 {
         let passed = now.saturating_duration_since(self.opened).as_millis();
-        u64::try_from(passed).unwrap_or(0) + ORIGIN_MS
+        u64::try_from(passed).unwrap_or(0) + PAST_DURATION_MS
     }
 
     /// Shows nothing more but the rest of a frame that is half sent.
