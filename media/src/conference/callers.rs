@@ -5,7 +5,7 @@ use weir_media_rules::sip::reason::Reason;
 use weir_model::both;
 
 use super::calls::read_offer;
-use super::legs::{ConferenceLeg, SeatCall, SeatEnd};
+use super::legs::{BrowserCall, ConferenceLeg, LineEnd};
 use super::parts::Guest;
 use super::task::ConferenceTask;
 use crate::leg::RoomCall;
@@ -41,7 +41,7 @@ impl ConferenceTask {
         Some(ConferenceInput::CallIn { leg, number, enters })
     }
 
-    pub(super) async fn seat(&mut self, seat: SeatCall) -> Option<ConferenceInput> {
+    pub(super) async fn seat(&mut self, seat: BrowserCall) -> Option<ConferenceInput> {
         let who = seat.call.from.clone();
         let leg = self.add_caller(seat.call).await?;
         self.legs.get_mut(leg)?.seat = Some(seat.member);
@@ -52,9 +52,9 @@ impl ConferenceTask {
     pub(super) fn end_seat(&self, leg: &mut ConferenceLeg, reason: Option<Reason>) {
         let (Some(seat), rules) = (leg.seat.take(), self.focus.rules()) else { return };
         let end = match reason {
-            Some(Reason::CompletedElsewhere) => SeatEnd::Replaced,
-            _ if rules.ended => SeatEnd::Ended,
-            _ if rules.removed.contains(&leg.number) => SeatEnd::Removed,
+            Some(Reason::CompletedElsewhere) => LineEnd::Replaced,
+            _ if rules.ended => LineEnd::Ended,
+            _ if rules.removed.contains(&leg.number) => LineEnd::Removed,
             _ => return,
         };
         let _gone = seat.end.send(end);

@@ -84,25 +84,7 @@ impl ConferenceTask {
                 now(ConferenceAnswer::Done)
             }
             ConferenceRequest::TakePart { .. } => now(ConferenceAnswer::Done),
-            ConferenceRequest::Order { order, rank, .. } => {
-                let mut order = order.order();
-                if let FocusCommand::Invite(invited) = &mut order
-                    && invited.site == self.conferences.site
-                {
-                    let Some(known) = (self.conferences.reach)(invited.clone()) else {
-                        return now(ConferenceAnswer::refused("nobody here has that name"));
-                    };
-                    *invited = known;
-                }
-                let ours = match &order {
-                    FocusCommand::Invite(invited) => invited.site == self.conferences.site,
-                    _ => true,
-                };
-                if !ours && !self.is_root() {
-                    return now(ConferenceAnswer::refused("not a member of this site"));
-                }
-                (self.ordered(order, rank), Reply::Now(ConferenceAnswer::Done))
-            }
+            ConferenceRequest::Order { order, rank, .. } => self.order_asked(order.order(), rank),
             ConferenceRequest::AudioLink { channel, .. } => {
                 self.audio_link_asked(from, site, channel)
             }
@@ -118,6 +100,25 @@ impl ConferenceTask {
                 done(ConferenceInput::AudioLink { site: site.clone(), up: false })
             }
         }
+    }
+
+    fn order_asked(&mut self, mut order: FocusCommand, rank: u8) -> (Vec<ConferenceInput>, Reply) {
+        if let FocusCommand::Invite(invited) = &mut order
+            && invited.site == self.conferences.site
+        {
+            let Some(known) = (self.conferences.reach)(invited.clone()) else {
+                return now(ConferenceAnswer::refused("nobody here has that name"));
+            };
+            *invited = known;
+        }
+        let ours = match &order {
+            FocusCommand::Invite(invited) => invited.site == self.conferences.site,
+            _ => true,
+        };
+        if !ours && !self.is_root() {
+            return now(ConferenceAnswer::refused("not a member of this site"));
+        }
+        (self.ordered(order, rank), Reply::Now(ConferenceAnswer::Done))
     }
 
     /// The root's node is another one, or another life of it, and knows nothing of the audio link

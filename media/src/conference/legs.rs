@@ -40,7 +40,7 @@ pub(super) struct Placing {
 
 /// Why a conference has ended a seat's line. For any other reason nothing is sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum SeatEnd {
+pub(super) enum LineEnd {
     Replaced,
     Removed,
     Ended,
@@ -48,16 +48,16 @@ pub(super) enum SeatEnd {
 
 /// What a leg has in addition when it is a seat's line.
 #[derive(Debug)]
-pub(super) struct SeatMember {
+pub(super) struct BrowserMember {
     pub(super) name: String,
-    pub(super) end: oneshot::Sender<SeatEnd>,
+    pub(super) end: oneshot::Sender<LineEnd>,
 }
 
 /// A seat's line that wants to join. The caller is the member's name.
 #[derive(Debug)]
-pub(super) struct SeatCall {
+pub(super) struct BrowserCall {
     pub(super) call: RoomCall,
-    pub(super) member: SeatMember,
+    pub(super) member: BrowserMember,
 }
 
 /// One dialog.
@@ -78,7 +78,7 @@ pub(super) struct ConferenceLeg {
     pub(super) is_on_hold: bool,
     /// It is being moved in from a call, to which it returns if that fails.
     pub(super) give_back: Option<oneshot::Sender<Leg>>,
-    pub(super) seat: Option<SeatMember>,
+    pub(super) seat: Option<BrowserMember>,
     keys: Collector,
     /// It has sent a key as an event (RFC 4733).
     has_dtmf_events: bool,

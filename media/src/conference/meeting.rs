@@ -39,7 +39,7 @@ pub enum TakePartError {
 
 /// What a neighbour in the tree knows of the speakers.
 #[derive(Debug, Default)]
-struct SpeakersTold {
+struct SpeakerDelivery {
     /// `None`: it may know anything.
     known: Option<Vec<Speaker>>,
     is_in_flight: bool,
@@ -50,7 +50,7 @@ struct SpeakersTold {
 pub(super) struct Meeting {
     speakers: ActiveSpeakers,
     pub(super) next_look: Instant,
-    told: BTreeMap<SiteId, SpeakersTold>,
+    told: BTreeMap<SiteId, SpeakerDelivery>,
     /// People who had a seat at the last look, at any site.
     seated: BTreeSet<String>,
     followers: Option<watch::Sender<ConferenceView>>,
@@ -169,7 +169,7 @@ impl ConferenceTask {
     pub(super) fn speakers_answered(&mut self, site: &SiteId, known: Option<Vec<Speaker>>) {
         if let Some(told) = self.meeting.as_mut().and_then(|meeting| meeting.told.get_mut(site)) {
             let retry_at = known.is_none().then(|| Instant::now() + TELL_RETRY_DELAY);
-            *told = SpeakersTold { known, is_in_flight: false, retry_at };
+            *told = SpeakerDelivery { known, is_in_flight: false, retry_at };
         }
     }
 

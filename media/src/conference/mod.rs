@@ -60,7 +60,7 @@ pub use parts::{
 };
 use registry::ConferenceRegistry;
 pub use saved::{ConferenceSave, SavedConference};
-pub use seat_line::{BrowserSeat, LineState, SeatHolder};
+pub use seat_line::{LineHolder, LineState, ParticipantAudio};
 use site_conferences::{ConferencePlan, MixerSubscribers, Registry, SiteConferences};
 
 /// Numbers of all conferences that are being called in the same moment.

@@ -13,7 +13,7 @@ use weir_media_host::random::random_u64;
 use weir_model::id::CallId;
 
 use super::Conferences;
-use super::legs::{SeatCall, SeatEnd, SeatMember};
+use super::legs::{BrowserCall, BrowserMember, LineEnd};
 use super::site_conferences::ConferenceMessage;
 use crate::leg::{Leg, RoomCall};
 use crate::softphone::{
@@ -44,7 +44,7 @@ pub enum LineState {
 
 /// Who takes a seat, and in which conference.
 #[derive(Debug, Clone)]
-pub struct SeatHolder {
+pub struct LineHolder {
     pub conference: u64,
     /// The member's name in the conference: a person's id, a number, or any other unique name.
     pub who: String,
@@ -53,21 +53,21 @@ pub struct SeatHolder {
 }
 
 #[derive(Debug)]
-enum SeatCommand {
+enum LineCommand {
     Offer(String, oneshot::Sender<Result<String, LineError>>),
     HangUp(LineState, oneshot::Sender<()>),
 }
 
 /// A seat's line. Dropping it hangs up.
 #[derive(Debug)]
-pub struct BrowserSeat {
-    commands: mpsc::Sender<SeatCommand>,
+pub struct ParticipantAudio {
+    commands: mpsc::Sender<LineCommand>,
     state: watch::Receiver<LineState>,
 }
 
-impl BrowserSeat {
+impl ParticipantAudio {
     pub fn new(
-        holder: SeatHolder,
+        holder: LineHolder,
         phones: Softphones,
         conferences: Conferences,
         tasks: &TaskTracker,
@@ -76,8 +76,16 @@ impl BrowserSeat {
             (mpsc::channel(COMMANDS_MAX), watch::channel(LineState::None));
         let key = seat_line_of(random_u64());
         let (connection, connect_by, call) = (None, None, None);
-        let task =
-            SeatTask { holder, phones, conferences, key, shown, connection, connect_by, call };
+        let task = ParticipantAudioTask {
+            holder,
+            phones,
+            conferences,
+            key,
+            shown,
+            connection,
+            connect_by,
+            call,
+        };
         tasks.spawn(task.run(inbox));
         Self { commands, state }
     }
@@ -92,7 +100,7 @@ impl BrowserSeat {
     /// What is wrong with the offer, or why there is no room. Nothing has changed then.
     pub async fn offer(&self, sdp: String) -> Result<String, LineError> {
         let (reply, answer) = oneshot::channel();
-        self.commands.try_send(SeatCommand::Offer(sdp, reply)).map_err(|error| match error {
+        self.commands.try_send(LineCommand::Offer(sdp, reply)).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => LineError::Busy,
             mpsc::error::TrySendError::Closed(_) => LineError::Stopped,
         })?;
@@ -104,15 +112,15 @@ impl BrowserSeat {
     pub async fn hang_up(&self, state: LineState) {
         let (reply, done) = oneshot::channel();
         let hung_up = async {
-            self.commands.send(SeatCommand::HangUp(state, reply)).await.ok()?;
+            self.commands.send(LineCommand::HangUp(state, reply)).await.ok()?;
             done.await.ok()
         };
         let _stopped = timeout(COMMAND_TIMEOUT, hung_up).await;
     }
 }
 
-struct SeatTask {
-    holder: SeatHolder,
+struct ParticipantAudioTask {
+    holder: LineHolder,
     phones: Softphones,
     conferences: Conferences,
     /// The line's name among those of consoles.
@@ -122,21 +130,21 @@ struct SeatTask {
     connection: Option<LineId>,
     /// Set until that has connected.
     connect_by: Option<Instant>,
-    call: Option<(CallId, oneshot::Receiver<SeatEnd>)>,
+    call: Option<(CallId, oneshot::Receiver<LineEnd>)>,
 }
 
-async fn end_of(call: &mut Option<(CallId, oneshot::Receiver<SeatEnd>)>) -> LineState {
+async fn end_of(call: &mut Option<(CallId, oneshot::Receiver<LineEnd>)>) -> LineState {
     let Some((_, end)) = call else { return pending().await };
     match end.await {
-        Ok(SeatEnd::Replaced) => LineState::Replaced,
-        Ok(SeatEnd::Removed) => LineState::Removed,
-        Ok(SeatEnd::Ended) => LineState::Ended,
+        Ok(LineEnd::Replaced) => LineState::Replaced,
+        Ok(LineEnd::Removed) => LineState::Removed,
+        Ok(LineEnd::Ended) => LineState::Ended,
         Err(_) => LineState::Lost,
     }
 }
 
-impl SeatTask {
-    async fn run(mut self, mut inbox: mpsc::Receiver<SeatCommand>) {
+impl ParticipantAudioTask {
+    async fn run(mut self, mut inbox: mpsc::Receiver<LineCommand>) {
         let conferences = self.conferences.conferences.upgrade();
         let Some(stop) = conferences.map(|all| all.stop.clone()) else { return };
         let mut changes = self.phones.watch(&self.key);
@@ -165,9 +173,9 @@ impl SeatTask {
         }
     }
 
-    async fn handle(&mut self, command: SeatCommand) {
+    async fn handle(&mut self, command: LineCommand) {
         match command {
-            SeatCommand::Offer(sdp, reply) => {
+            LineCommand::Offer(sdp, reply) => {
                 let answer = self.phones.offer(&self.key, &self.key, sdp).await;
                 if let Ok(answer) = &answer {
                     self.connection = Some(answer.id);
@@ -176,7 +184,7 @@ impl SeatTask {
                 }
                 let _gone = reply.send(answer.map(|answer| answer.sdp));
             }
-            SeatCommand::HangUp(state, reply) => {
+            LineCommand::HangUp(state, reply) => {
                 self.hang_up(state).await;
                 let _gone = reply.send(());
             }
@@ -206,15 +214,15 @@ impl SeatTask {
         }
     }
 
-    async fn join(&self, connection: LineId) -> Option<(CallId, oneshot::Receiver<SeatEnd>)> {
-        let SeatHolder { conference, who, name } = self.holder.clone();
+    async fn join(&self, connection: LineId) -> Option<(CallId, oneshot::Receiver<LineEnd>)> {
+        let LineHolder { conference, who, name } = self.holder.clone();
         let inlet = self.conferences.inlet(conference)?;
         let incoming = self.phones.call_directly(&self.key, connection).await.ok()?;
         let ConsoleIncoming { id, to: number, offer, call, .. } = incoming;
         let (address, leg) = (call.peer(), Leg::Console(call));
         let call = RoomCall { id: Some(id), number, from: who, offer, address, leg };
         let (end, ended) = oneshot::channel();
-        let seat = SeatCall { call, member: SeatMember { name, end } };
+        let seat = BrowserCall { call, member: BrowserMember { name, end } };
         inlet.0.try_send(ConferenceMessage::Seat(Box::new(seat))).ok()?;
         Some((id, ended))
     }

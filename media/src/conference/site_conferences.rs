@@ -14,7 +14,7 @@ use weir_media_rules::conference::{
 use weir_model::directory::Codec;
 use weir_model::id::{NodeId, SiteId};
 
-use super::legs::SeatCall;
+use super::legs::BrowserCall;
 use super::moved::MovedParty;
 use super::parts::{
     Ask, CONFERENCES_MAX, Clips, ConferenceError, ConferenceEventRecord, GuestOf, PeerOf, Reach,
@@ -94,7 +94,7 @@ pub(super) type ConferenceLifetime = (u64, CancellationToken);
 pub(super) enum ConferenceMessage {
     Order(FocusCommand, u8),
     CallIn(Box<RoomCall>),
-    Seat(Box<SeatCall>),
+    Seat(Box<BrowserCall>),
     /// It is a video meeting, whose view is wanted.
     Follow(oneshot::Sender<watch::Receiver<ConferenceView>>),
     /// A site has taken this list of speakers, or has not.

@@ -20,12 +20,12 @@ fn softphones(site: &Site) -> Softphones {
     Softphones::start(parts, &site.tasks, site.stop.clone()).unwrap()
 }
 
-fn seat(site: &Site, phones: &Softphones, who: &str) -> BrowserSeat {
-    let holder = SeatHolder { conference: 7, who: who.into(), name: who.into() };
-    BrowserSeat::new(holder, phones.clone(), site.conferences.clone(), &site.tasks)
+fn seat(site: &Site, phones: &Softphones, who: &str) -> ParticipantAudio {
+    let holder = LineHolder { conference: 7, who: who.into(), name: who.into() };
+    ParticipantAudio::new(holder, phones.clone(), site.conferences.clone(), &site.tasks)
 }
 
-async fn connect(seat: &BrowserSeat, becomes: LineState) -> Browser {
+async fn connect(seat: &ParticipantAudio, becomes: LineState) -> Browser {
     let offering = Offering::new();
     let answer = seat.offer(offering.offer.clone()).await.unwrap();
     let browser = offering.accept(&answer, SEAT);
@@ -33,7 +33,7 @@ async fn connect(seat: &BrowserSeat, becomes: LineState) -> Browser {
     browser
 }
 
-async fn reaches(seat: &BrowserSeat, state: LineState) {
+async fn reaches(seat: &ParticipantAudio, state: LineState) {
     until(&format!("the line is {state:?}"), || *seat.state().borrow() == state).await;
 }
 

@@ -116,8 +116,7 @@ fn act(room: &mut Bench, act: &Act) {
         Act::Told { site: at, picture, who, epoch } => {
             let from = site(SITES[at]);
             let who = PEOPLE[who].to_owned();
-            let state = STATES[picture];
-            let is_seat = state == MemberState::Joined && epoch % 2 == 1;
+            let (state, is_seat) = (STATES[picture], epoch % 2 == 1);
             let seen = RemoteMember { who: who.clone(), site: from.clone(), state, is_seat };
             let mut rules = ConferenceRules::new(from.clone());
             rules.epoch = epoch;

@@ -13,7 +13,7 @@ use weir_exchange::state::ExchangeApi;
 use weir_http::problem::{Problem, conflict};
 pub(crate) use weir_media::conference::LineState;
 use weir_media::conference::{
-    BrowserSeat, ConferenceView, Conferences, FocusCommand, Invited, SeatHolder, TakePartError,
+    ConferenceView, Conferences, FocusCommand, Invited, LineHolder, ParticipantAudio, TakePartError,
 };
 use weir_media::softphone::{LineError, Softphones};
 use weir_model::id::{ConferenceId, PersonId, SiteId};
@@ -104,10 +104,10 @@ impl MeetingLines {
     /// It takes one of the node's lines only from its first offer on.
     pub(crate) fn open(&self, party: LineParty) -> MeetingLine {
         let (who, name) = (party.who.clone(), party.name.clone());
-        let holder = SeatHolder { conference: party.conference.0, who, name };
+        let holder = LineHolder { conference: party.conference.0, who, name };
         let parts = self.phones.clone().zip(self.conferences.clone());
         let tasks = &self.exchange.sites.tasks;
-        let seat = parts.map(|(phones, all)| BrowserSeat::new(holder, phones, all, tasks));
+        let seat = parts.map(|(phones, all)| ParticipantAudio::new(holder, phones, all, tasks));
         MeetingLine {
             lines: self.clone(),
             party,
@@ -127,14 +127,14 @@ pub(crate) struct MeetingLine {
     lines: MeetingLines,
     party: LineParty,
     /// `None`: the node's file lacks `[sip]` or `[webrtc]`.
-    seat: Option<BrowserSeat>,
+    seat: Option<ParticipantAudio>,
     /// The state without one.
     unconnected: watch::Sender<LineState>,
 }
 
 impl MeetingLine {
     pub(crate) fn state(&self) -> watch::Receiver<LineState> {
-        self.seat.as_ref().map_or_else(|| self.unconnected.subscribe(), BrowserSeat::state)
+        self.seat.as_ref().map_or_else(|| self.unconnected.subscribe(), ParticipantAudio::state)
     }
 
     /// Only for a seat that is admitted: once connected, the line hears the meeting.
