@@ -11,7 +11,7 @@ const { code } = await transformWithOxc(source, 'drive.ts');
 const { Drive } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
 const [RIGHT, UP] = [[1, 0, 0], [0, 1, 0]];
 
-function pad({ mock }, answer = async () => true) {
+function pad({ mock }, answer = async () => 'taken') {
   mock.timers.enable({ apis: ['setInterval'] });
   const orders = [];
   const drive = new Drive((order) => (orders.push(order), answer(order)));
@@ -47,11 +47,19 @@ test('two keys add up, and a lost focus lifts both', async (t) => {
 });
 
 test('a key that was refused does not take the camera once its holder lets go', async (t) => {
-  const { drive, sent, pass } = pad(t, async () => false);
+  const { drive, sent, pass } = pad(t, async () => 'failed');
   drive.press('a', RIGHT);
   await pass(12_000);
   drive.lift('a');
   assert.deepEqual(sent(), ['move 50 0']);
+});
+
+test('a key that is still held goes on after a late renewal', async (t) => {
+  const { drive, sent, pass } = pad(t, async () => 'late');
+  drive.press('a', RIGHT);
+  await pass(500);
+  drive.lift('a');
+  assert.deepEqual(sent(), ['move 50 0', 'move 50 0', 'move 50 0', 'stop']);
 });
 
 test('orders do not pile up behind a silent node, and the stop is still sent', async (t) => {

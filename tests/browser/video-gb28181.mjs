@@ -159,17 +159,17 @@ async function watchFromAbove(stage, { id, fake, ways }) {
 }
 
 async function fail(stage, browser) {
-  const names = (one) => until('its step', PATIENCE_S, async () => {
+  const names = (one, step) => until('its step', PATIENCE_S, async () => {
     const tile = await browser.run(lookAt, `dialog[open] [data-testid="picture-${one.id}"]`);
-    must(tile.step && tile.showing !== 'live', tile);
+    must((step ? tile.step === step : tile.step) && tile.showing !== 'live', tile);
     return `${tile.step}: ${tile.text.replaceAll('\n', ' ')}`;
   });
-  for (const [one, order] of [[DAHUA, 'garble 1'], [OLD, 'silence']]) {
+  for (const [one, order, step] of [[DAHUA, 'garble 1', 'unpack'], [OLD, 'silence']]) {
     await judge(`${one.id}: after "${order}" its tile says why`, async () => {
       await enlarge(browser, one.id);
       await sees(browser, one, 'webrtc', 'dialog[open]');
       one.fake.order(order);
-      return names(one);
+      return names(one, step);
     });
   }
   await judge('gb-old: its silence is an alarm', async () => void await comesToSay(stage, 'alarm list -o json', 'gb_device_lost'));

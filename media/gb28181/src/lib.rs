@@ -2,6 +2,7 @@
 //! speak. No clock and no sockets.
 
 pub mod cascade;
+pub mod framing;
 pub mod id;
 pub mod manscdp;
 pub mod mux;

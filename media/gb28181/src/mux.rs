@@ -9,7 +9,7 @@ const SOUND: u8 = 0xc0;
 /// In units of 50 bytes a second: 50 Mbit/s, a bound that no camera reaches.
 const MUX_RATE: u32 = 125_000;
 /// What a length of 16 bits leaves beside the longest header that we write.
-const PES_PAYLOAD_MAX: usize = 0xffff - 8;
+const PES_PAYLOAD_MAX: usize = 0xffff - 13;
 /// Sound without a picture repeats the stream map once a second.
 const MAP_TICKS: u64 = 90_000;
 /// With its headers, a packet fits into an Ethernet frame.
@@ -32,6 +32,21 @@ pub struct PsMuxer {
     streams: Vec<(u8, u8)>,
     /// When the last stream map was written.
     mapped_at: Option<u64>,
+    /// The map's, in five bits.
+    version: u8,
+}
+
+/// A frame's times at 90 kHz. They differ only in a stream with B-frames.
+#[derive(Debug, Clone, Copy)]
+pub struct FrameTicks {
+    pub decoded: u64,
+    pub shown: u64,
+}
+
+impl From<u64> for FrameTicks {
+    fn from(ticks: u64) -> Self {
+        Self { decoded: ticks, shown: ticks }
+    }
 }
 
 impl PsMuxer {
@@ -43,18 +58,26 @@ impl PsMuxer {
             [first, second] => first.0 != second.0,
             _ => false,
         };
-        is_valid.then_some(Self { streams, mapped_at: None })
+        is_valid.then_some(Self { streams, mapped_at: None, version: 0 })
     }
 
-    /// One frame as a pack; `ticks` is its presentation time at 90 kHz. `None` for what is left
-    /// out: all before the first key frame, other codecs, and frames that are empty or too long.
+    /// Goes on with the stream of `earlier`. Receivers read a map again only if its version is new.
+    #[must_use]
+    pub fn following(self, earlier: &Self) -> Self {
+        Self { version: (earlier.version + 1) & 0x1f, ..self }
+    }
+
+    /// One frame as a pack. `None` for what is left out: all before the first key frame, other
+    /// codecs, and frames that are empty or too long.
     pub fn pack(
         &mut self,
         codec: UnitCodec,
         is_key: bool,
-        ticks: u64,
+        times: impl Into<FrameTicks>,
         frame: &[u8],
     ) -> Option<Vec<u8>> {
+        let times = times.into();
+        let ticks = times.decoded;
         let (id, _) = stream_of(codec).filter(|stream| self.streams.contains(stream))?;
         if frame.is_empty() || frame.len() > UNIT_MAX {
             return None;
@@ -76,7 +99,7 @@ impl PsMuxer {
         }
         for (index, piece) in frame.chunks(PES_PAYLOAD_MAX).enumerate() {
             if index == 0 {
-                put_packet(&mut out, id, &timed_header(ticks), piece);
+                put_packet(&mut out, id, &timed_header(times), piece);
             } else {
                 // The byte of stuffing keeps header and payload from forming a start code.
                 put_packet(&mut out, id, &[0x80, 0, 1, 0xff], piece);
@@ -102,7 +125,7 @@ impl PsMuxer {
 
     fn put_map(&self, out: &mut Vec<u8>) {
         let (start, listed) = (out.len(), 4 * self.streams.len() as u8);
-        out.extend([0, 0, 1, 0xbc, 0, listed + 10, 0xe0, 0xff, 0, 0, 0, listed]);
+        out.extend([0, 0, 1, 0xbc, 0, listed + 10, 0xe0 | self.version, 0xff, 0, 0, 0, listed]);
         out.extend(self.streams.iter().flat_map(|&(id, kind)| [kind, id, 0, 0]));
         let checksum = CHECKSUM.checksum(&out[start..]);
         out.extend(checksum.to_be_bytes());
@@ -122,8 +145,12 @@ fn put_pack_header(out: &mut Vec<u8>, ticks: u64) {
     out.extend(((MUX_RATE << 10) | 0x3f8).to_be_bytes());
 }
 
-fn timed_header(ticks: u64) -> [u8; 8] {
-    (marked_time(ticks) | 0x8480_0520_0000_0000).to_be_bytes()
+fn timed_header(FrameTicks { decoded, shown }: FrameTicks) -> Vec<u8> {
+    if decoded == shown {
+        return (marked_time(shown) | 0x8480_0520_0000_0000).to_be_bytes().to_vec();
+    }
+    let head = (marked_time(shown) | 0x84c0_0a30_0000_0000).to_be_bytes();
+    [&head[..], &(marked_time(decoded) | 0x10_0000_0000).to_be_bytes()[3..]].concat()
 }
 
 fn put_packet(out: &mut Vec<u8>, id: u8, head: &[u8], payload: &[u8]) {

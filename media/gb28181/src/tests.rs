@@ -1,11 +1,13 @@
 //! Ids, steering, SDP and the program stream.
 
 use proptest::prelude::*;
-use weir_media_rules::camera::{RtpCodec, RtpTrack, SourceFormat, SourceUnpacker, Unpacked};
+use weir_media_rules::camera::{
+    RtpCodec, RtpTrack, SourceFormat, SourceUnpacker, UnpackReport, Unpacked,
+};
 use weir_media_rules::video::UnitCodec;
 
 use crate::id::GbId;
-use crate::mux::{GbRtpPacker, PsMuxer};
+use crate::mux::{FrameTicks, GbRtpPacker, PsMuxer};
 use crate::ptz::PtzCommand;
 use crate::sdp::{GbDirection, GbPayload, GbSdp, GbSdpError, GbTransport};
 
@@ -82,6 +84,14 @@ fn a_stream_begins_with_a_key_frame_and_its_map() {
 }
 
 #[test]
+fn a_frame_that_is_shown_later_has_both_times() {
+    let mut muxer = PsMuxer::new(&[UnitCodec::H264]).unwrap();
+    let pack =
+        muxer.pack(UnitCodec::H264, true, FrameTicks { decoded: 1, shown: 2 }, &[7]).unwrap();
+    assert_eq!(pack[53..], [0, 14, 0x84, 0xc0, 10, 0x31, 0, 1, 0, 5, 0x11, 0, 1, 0, 3, 7]);
+}
+
+#[test]
 fn sound_over_tcp_is_framed_and_numbered() {
     let mut packer = GbRtpPacker { payload_type: 8, ssrc: 5, sequence: u16::MAX, is_tcp: true };
     let packets = packer.g711(16, &[1, 2, 3], 2);
@@ -114,6 +124,23 @@ fn a_stream_without_a_map_and_with_shifted_headers_is_read() {
     }
     let is_h264 = |one| matches!(one, Unpacked::Unit(unit) if unit.codec == UnitCodec::H264);
     assert!(read.into_iter().any(is_h264));
+}
+
+#[test]
+fn noise_in_the_packets_of_a_playing_stream_is_reported_as_damage() {
+    let tracks = vec![RtpTrack { codec: RtpCodec::Ps, clock: 90_000, config: None }];
+    let mut reader = SourceUnpacker::new(&SourceFormat::Rtp { tracks, is_ordered: true });
+    let mut muxer = PsMuxer::new(&[UnitCodec::H264]).unwrap();
+    let mut packer = GbRtpPacker { payload_type: 96, ssrc: 1, sequence: 0, is_tcp: false };
+    let (mut read, noise) = (Vec::new(), (0..=255).rev().collect::<Vec<u8>>());
+    for index in 0..60_u64 {
+        let pack = muxer.pack(UnitCodec::H264, true, index * 9_000, KEY_FRAME).unwrap();
+        for packet in packer.program(index * 9_000, if index < 5 { &pack } else { &noise }) {
+            read.extend(reader.take(index * 100_000_000, 0, &packet));
+        }
+    }
+    assert!(matches!(read.first(), Some(Unpacked::Unit(_))));
+    assert_eq!(read.last(), Some(&Unpacked::Report(UnpackReport::Damaged)));
 }
 
 proptest! {

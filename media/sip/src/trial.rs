@@ -12,7 +12,7 @@ use super::config::{Accounts, SipConfig, SipLimits};
 use super::counters::SipMetrics;
 use super::dialog::{reliable, route_set};
 use super::message::head::Name;
-use super::message::{Message, SipRequest};
+use super::message::{BodyRule, Message, SipRequest};
 use super::rng::SipRng;
 use crate::message::response::SipResponse;
 use crate::registrar::request_server::{RegistrarContext, RequestServer};
@@ -21,6 +21,8 @@ use crate::transport::frame::{Framed, Framer};
 
 /// Where the bytes pretend to come from.
 const SOURCE: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 9);
+/// Small, so that short inputs reach it.
+const LENIENT_BYTES_MAX: usize = 256;
 
 /// Takes `bytes` as a datagram, and as a stream that comes in two pieces cut at
 /// `cut`. Returns how many of them could be answered.
@@ -28,8 +30,14 @@ const SOURCE: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Ad
 /// # Panics
 /// When an answer of ours cannot be read as what it is.
 pub fn any_bytes(bytes: &[u8], cut: usize) -> usize {
+    taken_by(bytes, cut, BodyRule::Rest { bytes_max: LENIENT_BYTES_MAX }, taken_leniently);
+    taken_by(bytes, cut, BodyRule::Declared, taken)
+}
+
+fn taken_by(bytes: &[u8], cut: usize, rule: BodyRule, taken: fn(&[u8]) -> usize) -> usize {
     let mut answered = taken(bytes);
     let mut framer = Framer::default();
+    framer.body = rule;
     let (first, second) = bytes.split_at(cut.min(bytes.len()));
     for piece in [first, second] {
         framer.push(piece);
@@ -78,6 +86,20 @@ fn taken(bytes: &[u8]) -> usize {
         }
         None => 0,
     }
+}
+
+/// As the port for GB/T 28181 reads: the body is all that follows the head.
+fn taken_leniently(bytes: &[u8]) -> usize {
+    let body = |message| match message {
+        Message::Request(request) => request.fault.is_none().then_some(request.body),
+        Message::Response(response) => Some(response.body),
+    };
+    let rule = BodyRule::Rest { bytes_max: LENIENT_BYTES_MAX };
+    let Some(whole) = Message::read_by(bytes, rule).and_then(body) else { return 0 };
+    assert!(whole.len() <= LENIENT_BYTES_MAX && bytes.ends_with(&whole), "a body is cut");
+    let declared = Message::read(bytes).and_then(body).unwrap_or_default();
+    assert!(whole.starts_with(&declared), "a body begins elsewhere");
+    1
 }
 
 fn judged(request: &SipRequest) -> SipResponse {

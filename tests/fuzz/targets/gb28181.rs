@@ -1,7 +1,8 @@
-//! The bodies that anybody may send to the port for GB/T 28181.
+//! The bodies that anybody may send to the port for GB/T 28181, and a media port's bytes.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
+use weir_gb28181::framing::{PacketSieve, take_frame};
 use weir_gb28181::manscdp::{Charset, Manscdp};
 use weir_gb28181::sdp::GbSdp;
 
@@ -19,4 +20,12 @@ fuzz_target!(|bytes: &[u8]| {
     if let Ok(sdp) = GbSdp::read(bytes) {
         assert_eq!(GbSdp::read(sdp.write().as_bytes()), Ok(sdp));
     }
+    let (mut rest, mut sieve, mut now_ms) = (bytes, PacketSieve::default(), 0);
+    let mut unread = rest.len();
+    while let Some(frame) = take_frame(&mut rest) {
+        assert!(matches!(unread - rest.len() - frame.len(), 2 | 4), "bytes are lost");
+        (unread, now_ms) = (rest.len(), now_ms + 500);
+        sieve.judge(now_ms, frame);
+    }
+    assert!(rest.len() == unread && unread <= 0x1_0001, "it waits for more than a packet");
 });

@@ -57,7 +57,7 @@ impl Platform {
         }
     }
 
-    pub(super) fn listed(&self, device: GbId, channel: GbId) -> Option<&ListedChannel> {
+    pub fn listed(&self, device: GbId, channel: GbId) -> Option<&ListedChannel> {
         self.devices.get(&device)?.channels.get(&channel)
     }
 

@@ -62,13 +62,18 @@ impl Platform {
         }
     }
 
+    pub(super) fn end_registration(&mut self, id: GbId, reason: OfflineReason) {
+        let Some(device) = self.devices.get_mut(&id) else { return };
+        device.expires_ms = 0;
+        self.go_offline(id, reason);
+    }
+
     pub(super) fn register(&mut self, registration: DeviceRegistration) {
         let id = registration.device;
-        let Some(device) = self.devices.get_mut(&id) else { return };
         if registration.expires_s == 0 {
-            device.expires_ms = 0;
-            return self.go_offline(id, OfflineReason::Unregistered);
+            return self.end_registration(id, OfflineReason::Unregistered);
         }
+        let Some(device) = self.devices.get_mut(&id) else { return };
         let lasts_ms = u64::from(registration.expires_s) * 1_000 + LATENESS_MAX_MS;
         device.expires_ms = self.now_ms + lasts_ms;
         if registration.is_fresh {

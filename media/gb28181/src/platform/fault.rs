@@ -27,6 +27,7 @@ pub enum LiveFailure {
     /// Packets came, but only from this address.
     Stranger(IpAddr),
     Stalled,
+    Garbled,
     HungUp,
 }
 
@@ -87,6 +88,11 @@ impl LiveFailure {
                 "码流来自未知地址 {host}，若是该设备的媒体服务器，请填入设备设置",
                 "the stream came from {host}; if that is the device's media server, set it so",
                 host = host,
+            ),
+            Self::Garbled => text!(
+                "码流已损坏，不是 RTP，请在设备上关闭码流加密，或改用另一种传输方式",
+                "the stream is broken and is not RTP; switch off its encryption, or try the other \
+                 transport"
             ),
             Self::Stalled => {
                 text!(

@@ -120,6 +120,8 @@ pub enum PlatformInput {
     /// A configured device's channels, as they were stored.
     Restore(GbId, Vec<ListedChannel>),
     Remove(GbId),
+    /// Its registration holds no longer, as when its password has changed.
+    Expire(GbId),
     Registered(DeviceRegistration),
     ConnectionClosed(u64),
     /// A MESSAGE or NOTIFY. `from` is the user in its From.
@@ -154,6 +156,8 @@ pub enum PlatformInput {
     },
     /// The port's filter turns packets away: said at most once a second.
     Stranger(SessionId, IpAddr),
+    /// What the device sends is not RTP, or its connection has lost its framing.
+    Garbled(SessionId),
     /// A device fetches talk-back. `channel` is from its Subject, if that names one.
     Invite {
         request: RequestId,

@@ -46,7 +46,7 @@ fn blames_transport(failure: LiveFailure, step: LiveStep) -> bool {
     match failure {
         LiveFailure::Refused(code) => !matches!(code, 401 | 403 | 404 | 408 | 480 | 486),
         LiveFailure::UnusableAnswer | LiveFailure::NoMedia | LiveFailure::NoAnswer => true,
-        LiveFailure::HungUp => !matches!(step, LiveStep::Playing { .. }),
+        LiveFailure::HungUp | LiveFailure::Garbled => !matches!(step, LiveStep::Playing { .. }),
         _ => false,
     }
 }

@@ -88,6 +88,7 @@ impl Platform {
             In::Tick => {}
             In::Configure(device, settings) => self.configure(device, settings),
             In::Restore(device, channels) => self.restore(device, channels),
+            In::Expire(device) => self.end_registration(device, OfflineReason::Expired),
             In::Remove(device) => self.remove(device),
             In::Registered(registration) => self.register(registration),
             In::ConnectionClosed(connection) => self.lose_connection(connection),
@@ -110,6 +111,7 @@ impl Platform {
             In::Answered(session, answer) => self.take_answer(session, answer),
             In::Refused(session, code) => self.fail_session(session, LiveFailure::Refused(code)),
             In::Heard { session, ssrc } => self.hear(session, ssrc),
+            In::Garbled(session) => self.fail_session(session, LiveFailure::Garbled),
             In::Stranger(session, host) => self.note_stranger(session, host),
             In::Invite { request, from, flow, channel, offer } => {
                 let named = channel.and_then(|channel| self.notice_for(channel, flow));

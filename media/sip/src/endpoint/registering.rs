@@ -23,6 +23,9 @@ pub(super) struct RegisterGate {
     password_of: PasswordOf,
     /// By source and user, so that one wrong device locks out no other behind the same NAT.
     failures: Throttle,
+    /// Counted alike, so that the answers do not tell who is listed, and apart, so that made-up
+    /// users take no room from those who have a password.
+    unknown_failures: Throttle,
     failure_interval_s: u32,
 }
 
@@ -38,10 +41,12 @@ impl RegisterGate {
         let digest = Authenticator::new(Realm::new(config.realm.clone())?, NonceLimits::default());
         let failure_interval_s = config.limits.auth_failure_interval_s.max(1);
         let per_s_milli = 1_000 / u64::from(failure_interval_s);
+        let throttle = || Throttle::new(config.limits.auth_failures, per_s_milli, GUESSERS_MAX);
         Ok(Self {
             digest: digest.offering(&[Algorithm::Md5]),
             password_of: config.password_of.clone(),
-            failures: Throttle::new(config.limits.auth_failures, per_s_milli, GUESSERS_MAX),
+            failures: throttle(),
+            unknown_failures: throttle(),
             failure_interval_s,
         })
     }
@@ -60,11 +65,10 @@ impl RegisterGate {
         let asked = digest::Request { method, authorizations, origin: origin(host), number: user };
         let password = (self.password_of)(user);
         let is_unknown = password.is_none();
-        let bucket = match is_unknown {
-            true => ThrottleKey::source(host),
-            false => ThrottleKey::number(host, user),
-        };
-        if !self.failures.has(now_ms, &bucket) && self.digest.is_answered_by(now_ms, asked) {
+        self.unknown_failures.clear_if_full();
+        let failures = if is_unknown { &mut self.unknown_failures } else { &mut self.failures };
+        let bucket = ThrottleKey::number(host, user);
+        if !failures.has(now_ms, &bucket) && self.digest.is_answered_by(now_ms, asked) {
             metrics.refused_guessing.increment();
             let response = SipResponse::new(503, phrase(503));
             let response = response.with("Retry-After", self.failure_interval_s);
@@ -76,7 +80,7 @@ impl RegisterGate {
             DigestOutcome::Challenge { stale } => stale,
             DigestOutcome::Refused { why: DigestRefused::Replayed } => true,
             DigestOutcome::Refused { why } => {
-                self.failures.take(now_ms, &bucket);
+                failures.take(now_ms, &bucket);
                 metrics.refused_credentials.increment();
                 let response = SipResponse::new(why.status(), phrase(why.status()));
                 return Err(RegisterRefusal { response, is_told: true });

@@ -79,7 +79,9 @@ impl Bench {
             advertise: None,
             realm: "dam".into(),
             limits: SipLimits { auth_failures: 2, ..SipLimits::default() },
-            password_of: Arc::new(|user: &str| (user != "9").then(|| "right".to_owned())),
+            password_of: Arc::new(|user: &str| {
+                (!user.starts_with('9')).then(|| "right".to_owned())
+            }),
         };
         let stop = CancellationToken::new();
         let (endpoint, events) =
@@ -153,6 +155,30 @@ async fn guessing_locks_out_one_device_and_not_its_neighbour() {
     let challenge = bench.challenge("9", 5).await;
     bench.say(&register(&challenge, "9", "", 6)).await;
     bench.hear("SIP/2.0 403").await;
+}
+
+#[tokio::test]
+async fn guessing_is_answered_alike_for_listed_and_unlisted_users() {
+    let bench = Bench::new().await;
+    let tries =
+        ["90", "2", "91"].into_iter().flat_map(|it| [(it, "403"), (it, "403"), (it, "503")]);
+    for ((user, code), number) in tries.zip(1..) {
+        let challenge = bench.challenge(user, number).await;
+        bench.say(&register(&challenge, user, "wrong", number + 100)).await;
+        assert_eq!(&bench.hear("SIP/2.0").await[8..11], code, "{user}, {number}");
+    }
+}
+
+#[tokio::test]
+async fn only_the_invite_of_a_peer_with_its_own_owner_gets_100_trying() {
+    let mut bench = Bench::new().await;
+    bench.say(&request("INVITE", "2", 1, "", "v=0")).await;
+    let invite = bench.received().await;
+    bench.endpoint.respond(invite.id, 200, Content::default());
+    assert_eq!(&bench.hear("SIP/2.0").await[8..11], "200");
+    let _upper = bench.endpoint.for_peer([127, 0, 0, 1].into(), "5");
+    bench.say(&request("INVITE", "5", 2, "", "v=0")).await;
+    assert_eq!(field(&bench.hear("SIP/2.0 100").await, "Call-ID"), "c2");
 }
 
 #[tokio::test]

@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use proptest::prelude::*;
 
 use super::super::trial::any_bytes;
+use crate::message::{BodyRule, Message};
 use crate::transport::frame::{Framed, Framer};
 use crate::transport::throttle::{Throttle, ThrottleKey};
 
@@ -59,6 +60,18 @@ proptest! {
     #[test]
     fn damaged_messages_never_panic(bytes in damaged(), cut in 0..600_usize) {
         any_bytes(&bytes, cut);
+    }
+
+    #[test]
+    fn a_devices_body_is_whole_whatever_its_length_says(
+        body in prop::collection::vec(any::<u8>(), 0..60), said in 0..80_usize,
+    ) {
+        let head = SEEDS[0].replace("Length: 0", &format!("Length: {said}"));
+        let bytes = [head.as_bytes(), &body].concat();
+        let read = Message::read_by(&bytes, BodyRule::Rest { bytes_max: 40 });
+        let Some(Message::Request(request)) = read else { panic!("no request") };
+        let expected = if body.len() > 40 { (Some(413), Vec::new()) } else { (None, body) };
+        prop_assert_eq!((request.fault.map(|fault| fault.code), request.body), expected);
     }
 
     /// However the stream is cut, the same messages come out of it.

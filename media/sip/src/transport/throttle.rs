@@ -106,6 +106,13 @@ impl Throttle {
         taken
     }
 
+    /// For keys that guard nothing: forgets them all, where the next would find no room.
+    pub(crate) fn clear_if_full(&mut self) {
+        if self.buckets.len() >= self.buckets_max {
+            self.buckets.clear();
+        }
+    }
+
     #[cfg(test)]
     pub(crate) fn len(&self) -> usize {
         self.buckets.len()

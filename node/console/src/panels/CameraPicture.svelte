@@ -111,7 +111,7 @@
     }
     if (live.link === 'lost') return t('pictures.nodeLost');
     if (isCut) return w('siteCut');
-    if (watch?.link === 'waiting') return t('pictures.again');
+    if (watch?.link === 'waiting' && !camera.failed_step) return t('pictures.again');
     if (snaps) return w(hasNoPlayer ? 'noPlayer' : 'noBudget');
     if (isLate) return w('slow');
     if (isUnplayed) return w('unplayed');

@@ -10,7 +10,7 @@
   import { nextSequence } from './drive';
   import { w } from './words';
 
-  let { steerable, ongo }: { steerable: Steerable; ongo: (preset: string) => void } = $props();
+  let { steerable, ongo }: { steerable: Steerable; ongo: (token: string) => void } = $props();
   const [reading, saving] = [new Requester(), new Requester()];
   let listed = $state.raw<Presets | null>(null);
   let name = $state<string | null>(null);
@@ -25,11 +25,6 @@
   const isNameKept = $derived(presets.some(({ token, name: kept }) => (
     token === saved?.token && kept === saved.name
   )));
-
-  /** The node reads a name of the directory first, and such a name may be another's token. */
-  function go({ token }: Preset) {
-    ongo(steerable.presets.find((one) => one.token === token)?.name ?? token);
-  }
 
   async function read() {
     listed = await reading.send<Presets>(path, { timeoutMs: ANSWER_TIMEOUT_MS }) ?? listed;
@@ -99,7 +94,7 @@
   {#each presets as preset (preset)}
     <li>
       <button
-        type="button" title={preset.name} onclick={() => go(preset)}
+        type="button" title={preset.name} onclick={() => ongo(preset.token)}
         data-testid="preset-{preset.token}"
       >
         <span class="ellipsis">{preset.name || preset.token}</span>

@@ -16,7 +16,7 @@
   import { prefs } from '../state/prefs.svelte';
   import { said } from '../words/i18n.svelte';
   import { ANSWER_TIMEOUT_MS, CONSOLE, pathOf, type Standing, type Steerable } from './contract';
-  import { Drive, type Direction, type Order } from './drive';
+  import { Drive, type Direction, type Order, type Outcome } from './drive';
   import PresetList from './PresetList.svelte';
   import { w } from './words';
 
@@ -52,7 +52,7 @@
     return w(holder.is_you ? 'you' : holder.rank === 'alarm' ? 'alarm' : 'held', { name });
   });
 
-  async function send(order: Order): Promise<boolean> {
+  async function send(order: Order): Promise<Outcome> {
     latest = order.sequence;
     try {
       const body = { ...order, console: CONSOLE };
@@ -61,13 +61,14 @@
         standing.set(answer);
         trouble = null;
       }
-      return true;
+      return 'taken';
     } catch (error) {
       const isRefused = error instanceof Refused;
+      const isLate = isRefused && error.code === 'steering-late';
       // Orders overtake each other on their way.
-      if (isRefused && error.code === 'steering-late' && order.sequence !== latest) return true;
+      if (isLate && order.sequence !== latest) return 'late';
       trouble = isRefused ? said(error.message) : w('unheard');
-      return false;
+      return isLate ? 'late' : 'failed';
     }
   }
 
@@ -151,7 +152,7 @@
     />
     <p class="quiet" class:hint={!isStepping}>{w(isStepping ? 'steps' : 'keys')}</p>
     <Trouble text={trouble} />
-    <PresetList {steerable} ongo={(preset) => drive.goTo(preset)} />
+    <PresetList {steerable} ongo={(token) => drive.goTo(token)} />
   </div>
 </aside>
 

@@ -9,9 +9,12 @@ export interface Order {
   pan?: number;
   tilt?: number;
   zoom?: number;
-  preset?: string;
+  token?: string;
   sequence: number;
 }
+
+/** Only `failed` ends a hold: after a late renewal, the next one moves the camera again. */
+export type Outcome = 'taken' | 'late' | 'failed';
 
 const RENEWAL_INTERVAL_MS = 200;
 /** A stop must find a free connection, and a browser opens only six. */
@@ -31,8 +34,8 @@ export class Drive {
   #unanswered = 0;
   #hasOrdered = false;
 
-  /** `send` resolves to whether the movement may go on. It never rejects. */
-  constructor(private readonly send: (order: Order) => Promise<boolean>) {}
+  /** `send` never rejects. */
+  constructor(private readonly send: (order: Order) => Promise<Outcome>) {}
 
   /** `by` names the key or the finger. Several at once add up. */
   press(by: string, direction: Direction) {
@@ -59,9 +62,9 @@ export class Drive {
     this.#order({ action: 'step', ...this.#motion([direction]) });
   }
 
-  goTo(preset: string) {
+  goTo(token: string) {
     this.#forget();
-    this.#order({ action: 'preset', preset });
+    this.#order({ action: 'preset', token });
   }
 
   stop() {
@@ -102,9 +105,9 @@ export class Drive {
   #order(order: Omit<Order, 'sequence'>) {
     this.#hasOrdered = true;
     this.#unanswered += 1;
-    void this.send({ ...order, sequence: nextSequence() }).then((goesOn) => {
+    void this.send({ ...order, sequence: nextSequence() }).then((outcome) => {
       this.#unanswered -= 1;
-      if (!goesOn) this.#forget();
+      if (outcome === 'failed') this.#forget();
     });
   }
 }

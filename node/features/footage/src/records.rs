@@ -98,14 +98,10 @@ fn footage(
     message(zh, en)
 }
 
-fn footage_use(
-    entry: &RecordEntry<FootageUseEvent>,
-    about: &Context<'_>,
-    EventNames { who, .. }: &EventNames,
-) -> BilingualText {
+fn footage_subject(entry: &RecordEntry<FootageUseEvent>, about: &Context<'_>) -> BilingualText {
     use FootageUseEvent::{Asked, Delivered, Exported, Fetched, Pinned, Pulled};
     let time = |at: &WallMs| site_time(about.directory, &entry.site, *at, TIME_FORMAT);
-    let subject = match &entry.event {
+    match &entry.event {
         Asked { camera: id, .. }
         | Pulled { camera: id, .. }
         | Fetched { camera: id, .. }
@@ -118,7 +114,17 @@ fn footage_use(
                 format!("the incident from {from} to {until}"),
             )
         }
-    };
+    }
+}
+
+fn footage_use(
+    entry: &RecordEntry<FootageUseEvent>,
+    about: &Context<'_>,
+    EventNames { who, .. }: &EventNames,
+) -> BilingualText {
+    use FootageUseEvent::{Asked, Delivered, Exported, Fetched, Pinned, Pulled};
+    let time = |at: &WallMs| site_time(about.directory, &entry.site, *at, TIME_FORMAT);
+    let subject = footage_subject(entry, about);
     let (BilingualText { zh, en }, BilingualText { zh: who_zh, en: who_en }) = (subject, who);
     let (zh, en) = match &entry.event {
         Pinned { is_pinned: true, .. } => (

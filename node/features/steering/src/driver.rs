@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use tokio::time::timeout;
+use weir_core::files::site_files::lock;
 use weir_gb28181::ptz::PtzCommand;
 use weir_media_rules::camera::steering::{Motion, SteerCommand};
 use weir_model::bilingual::BilingualText;
@@ -15,7 +16,7 @@ use weir_onvif::OnvifFailure;
 use crate::failure::SteerFailure;
 use crate::message::OnvifAccess;
 use crate::onvif::{self, OnvifError, OnvifHead};
-use crate::service::{SteeringApi, locked};
+use crate::service::SteeringApi;
 
 /// A Stop waits behind the command before it for at most this long.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(2);
@@ -122,7 +123,7 @@ impl SteeringApi {
         profile: Option<&str>,
     ) -> Result<OnvifHead, DriverFailure> {
         {
-            let (mut refusals, now_ms) = (locked(&self.refusals), self.now_ms());
+            let (mut refusals, now_ms) = (lock(&self.refusals), self.now_ms());
             refusals.retain(|_, refusal| now_ms < refusal.until_ms);
             if let Some(refusal) = refusals.get(camera).filter(|one| one.access == *access) {
                 return Err(refusal.why.clone());
@@ -133,7 +134,7 @@ impl SteeringApi {
         if let Some(why) = opened.as_ref().err().filter(|why| why.is_about_login()) {
             let until_ms = self.now_ms().saturating_add(REFUSED_LOGIN_DELAY_MS);
             let refusal = LoginRefusal { access: access.clone(), until_ms, why: why.clone() };
-            locked(&self.refusals).insert(camera.clone(), refusal);
+            lock(&self.refusals).insert(camera.clone(), refusal);
         }
         opened
     }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use tokio::sync::{Notify, oneshot};
 use tokio::time::timeout;
+use weir_core::files::site_files::lock;
 use weir_media_rules::camera::steering::{
     SteerCommand, SteerOrder, SteerOutcome, SteerRank, SteerRefusal, Steering,
 };
@@ -16,7 +17,7 @@ use crate::failure::SteerFailure;
 use crate::message::{HeadView, SiteOrder, Steerer};
 use crate::queue::CommandQueue;
 use crate::records::SteeringEvent;
-use crate::service::{SteeringApi, locked};
+use crate::service::SteeringApi;
 
 /// For signing in at the camera, and for its answer.
 pub(crate) const ORDER_TIMEOUT: Duration = Duration::from_secs(8);
@@ -143,7 +144,7 @@ impl Head {
 
 impl SteeringApi {
     fn with_head<T>(&self, camera: &CameraId, act: impl FnOnce(&mut Head, u64) -> T) -> Option<T> {
-        locked(&self.heads).get_mut(camera).map(|head| act(head, self.now_ms()))
+        lock(&self.heads).get_mut(camera).map(|head| act(head, self.now_ms()))
     }
 
     pub(crate) fn view(&self, camera: &CameraId) -> HeadView {
@@ -209,7 +210,7 @@ impl SteeringApi {
         order: SteerOrder,
     ) -> Result<Accepted, SteerFailure> {
         let target = self.target_of(camera)?;
-        let mut heads = locked(&self.heads);
+        let mut heads = lock(&self.heads);
         let now_ms = self.now_ms();
         let head = heads.entry(camera.clone()).or_insert_with(|| {
             let head = Head::new(target.clone(), now_ms);
@@ -235,7 +236,7 @@ impl SteeringApi {
             return;
         }
         // A GB/T 28181 camera would turn for ever.
-        let head = locked(&self.heads).remove(&camera);
+        let head = lock(&self.heads).remove(&camera);
         let may_move =
             |head: &Head| head.steering.deadline_ms().is_some() || !head.queue.is_empty();
         if let Some(head) = head.filter(may_move) {
@@ -255,7 +256,7 @@ impl SteeringApi {
 
     /// `None`: the head was idle, and is gone.
     fn next_work(&self, camera: &CameraId) -> Option<NextWork> {
-        let mut heads = locked(&self.heads);
+        let mut heads = lock(&self.heads);
         let (head, now_ms) = (heads.get_mut(camera)?, self.now_ms());
         head.poll(now_ms);
         if !head.queue.is_empty() {

@@ -2,10 +2,11 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use weir_core::files::site_files::lock;
 use weir_ops::{Metrics, Scrape};
 
 use crate::failure::SteerFailure;
-use crate::service::{SteeringApi, locked};
+use crate::service::SteeringApi;
 
 const ORDER_RESULTS: [&str; 4] = ["taken", "held", "late", "failed"];
 const COMMAND_RESULTS: [&str; 2] = ["confirmed", "failed"];
@@ -58,7 +59,7 @@ impl Metrics for SteeringMetrics {
 pub(crate) fn measure(api: &SteeringApi) -> SteeringMetrics {
     let (now_ms, read) = (api.now_ms(), |counter: &AtomicU64| counter.load(Ordering::Relaxed));
     SteeringMetrics {
-        held: locked(&api.heads).values().filter_map(|head| head.holder(now_ms)).count() as u64,
+        held: lock(&api.heads).values().filter_map(|head| head.holder(now_ms)).count() as u64,
         orders: api.counters.orders.each_ref().map(read),
         commands: api.counters.commands.each_ref().map(read),
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use tokio::sync::Semaphore;
@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use weir_cameras::service::NodeVideo;
 use weir_core::clock_and_random::wall;
 use weir_core::endpoint::{CallOptions, call_with};
+use weir_core::files::site_files::lock;
 use weir_core::sites::SITE_CALL_OPTIONS;
 use weir_core::state::Core;
 use weir_media_rules::camera::steering::{SteerCommand, SteerRank};
@@ -56,10 +57,6 @@ weir_core::extends!(SteeringApi, core: Core);
 pub struct Steered {
     /// An alarm's preset follows when the commander lets go.
     pub is_waiting: bool,
-}
-
-pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl SteeringApi {
@@ -161,7 +158,7 @@ impl SteeringApi {
         camera: &CameraId,
     ) -> Result<u64, SteerFailure> {
         let given_ms = self.now_ms();
-        let estimate = || locked(&self.clocks).estimate(self.now_ms(), node);
+        let estimate = || lock(&self.clocks).estimate(self.now_ms(), node);
         if estimate().is_none() {
             self.show(camera).await?;
         }
@@ -231,7 +228,7 @@ impl SteeringApi {
         };
         let sent = call_with::<SteeringEndpoint>(&self.sites.link, node, &request, options).await;
         let reply = sent.map_err(|_| SteerFailure::SiteUnreachable)?.reply;
-        locked(&self.clocks).note(self.now_ms(), node, reply.now_ms);
+        lock(&self.clocks).note(self.now_ms(), node, reply.now_ms);
         reply.answer
     }
 }

@@ -74,7 +74,8 @@ impl BackupStatus {
         let (unread, damaged) = (last.unread.join(", "), last.damaged.join(", "));
         let unread = (!unread.is_empty()).then(|| {
             let zh = format!("缺少读不了的文件 {unread}；请检查其权限和数据盘，以及备份盘的空间");
-            (zh, format!("it lacks {unread}; check their rights and the data disk, and the room for backups"))
+            let advice = "check their rights and the data disk, and the room for backups";
+            (zh, format!("it lacks {unread}; {advice}"))
         });
         let damaged = (!damaged.is_empty()).then(|| {
             let zh = format!(

@@ -43,8 +43,8 @@ const NAMED_CAMERAS_MAX: usize = 4;
 const RETURN_KEEPALIVES: u32 = 3;
 
 /// An active alarm of this site.
-struct StandingAlarm {
-    id: RecordId,
+pub(crate) struct StandingAlarm {
+    pub(crate) id: RecordId,
     level: Option<Level>,
     is_acknowledged: bool,
 }
@@ -94,7 +94,7 @@ impl Platforms {
     }
 
     /// By key. The site's other node may have raised them.
-    fn standing(&self, kind: &str) -> BTreeMap<String, StandingAlarm> {
+    pub(crate) fn standing(&self, kind: &str) -> BTreeMap<String, StandingAlarm> {
         let all = self.records.alarms();
         let own = all.iter().filter_map(|(id, alarm)| {
             let raised = alarm.active().filter(|one| one.site == self.sites.own)?;
@@ -105,7 +105,7 @@ impl Platforms {
         own.collect()
     }
 
-    async fn raise(&self, alarm: NewAlarm) -> bool {
+    pub(crate) async fn raise(&self, alarm: NewAlarm) -> bool {
         self.records.raise_with(Records::new_alarm_id(), alarm, &self.directory()).await
     }
 

@@ -13,6 +13,7 @@ use weir_model::id::CameraId;
 use weir_model::text;
 use weir_steering::GbHeads;
 
+use super::movements::is_heard;
 use super::state::Platforms;
 use super::views::offline;
 use crate::driver::PlatformDriver;
@@ -31,20 +32,45 @@ fn way_to(
     Ok((platforms.driver_of(key.device).ok_or_else(offline)?, key))
 }
 
+/// Returns the device's status, if it comes in time.
+async fn send(
+    platforms: &Platforms,
+    camera: &CameraId,
+    command: PtzCommand,
+) -> Result<Option<u16>, BilingualText> {
+    let is_stop = command == PtzCommand::STOP;
+    // The camera may have left the directory since it began to move.
+    let (driver, key) = match platforms.moving.channel_of(camera).filter(|_| is_stop) {
+        Some(key) => (platforms.driver_of(key.device).ok_or_else(offline)?, key),
+        None => way_to(platforms, camera)?,
+    };
+    if matches!(command, PtzCommand::Move { .. }) && !is_stop {
+        platforms.moving.begin(camera, key);
+    }
+    let sent = driver.command(key, ChannelCommand::Steer(command));
+    Ok(timeout(CONFIRMATION_TIMEOUT, sent).await.ok().flatten())
+}
+
 async fn control(
     platforms: Arc<Platforms>,
     camera: CameraId,
     command: PtzCommand,
 ) -> Result<(), BilingualText> {
-    let (driver, key) = way_to(&platforms, &camera)?;
-    let sent = driver.command(key, ChannelCommand::Steer(command));
-    Err(BilingualText::from(match timeout(CONFIRMATION_TIMEOUT, sent).await {
-        Ok(Some(200..300)) => return Ok(()),
-        Ok(Some(code)) => text!(
+    let answer = send(&platforms, &camera, command).await;
+    match (command, &answer) {
+        (PtzCommand::STOP, Ok(Some(code))) if is_heard(*code) => platforms.moving.end(&camera),
+        (PtzCommand::STOP, _) => platforms.moving.abandon(&camera),
+        // A late stop would leave it half way there.
+        (PtzCommand::GoToPreset(_), Ok(Some(200..300))) => platforms.moving.end(&camera),
+        _ => {}
+    }
+    Err(BilingualText::from(match answer? {
+        Some(200..300) => return Ok(()),
+        Some(code) => text!(
             "设备拒绝云台命令（{code}）；请检查该通道是否带云台",
             "the device refused with {code}; check that the channel can be steered"
         ),
-        Ok(None) | Err(_) => text!(
+        None => text!(
             "设备未确认云台命令；请检查其网络",
             "the device did not confirm the command; check its network"
         ),

@@ -13,6 +13,7 @@ mod files;
 mod heads;
 mod jobs;
 mod listing;
+mod movements;
 mod positions;
 mod running;
 mod state;

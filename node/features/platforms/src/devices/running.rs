@@ -23,7 +23,7 @@ use super::answers::{GbKnockReason, KnockingDevice};
 use super::listing::{self, Listing};
 use super::state::Platforms;
 use super::table::{SavedChannel, label};
-use super::{alarms, positions};
+use super::{alarms, movements, positions};
 use crate::driver::{DriverConfig, DriverEvent, KnockReason, PlatformDriver};
 
 const OPEN_RETRY_DELAY: Duration = Duration::from_secs(5);
@@ -45,6 +45,9 @@ pub(super) async fn run(platforms: Arc<Platforms>, tasks: Tasks) {
     };
     // A device that is refused because it came too early may wait minutes for its next try.
     load(&platforms, &platforms.listing()).await;
+    movements::load(&platforms).await;
+    tasks.spawn_until_stopped(movements::keep_saving(platforms.clone()));
+    tasks.spawn_until_stopped(movements::stop_abandoned(platforms.clone()));
     tasks.spawn_until_stopped(alarms::run(platforms.clone(), alarmed));
     let (driver, mut events) = open(&platforms, config, &tasks).await;
     let (positions, placed) = mpsc::channel(REPORTS_WAITING_MAX);

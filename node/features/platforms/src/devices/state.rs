@@ -19,6 +19,7 @@ use weir_steering::SteeringApi;
 use super::files::DeviceFiles;
 use super::heads::DeviceHeads;
 use super::listing::{self, Listing};
+use super::movements::MovingCameras;
 use super::table::{Channels, DeviceTable};
 use crate::driver::PlatformDriver;
 
@@ -46,6 +47,7 @@ pub struct Platforms {
     /// Changes when a device comes or goes.
     pub(super) presence: watch::Sender<()>,
     pub(super) presets: broadcast::Sender<(ChannelKey, Vec<PtzPreset>)>,
+    pub(super) moving: MovingCameras,
     table: Mutex<DeviceTable>,
     status: Mutex<DeviceStatus>,
     /// With the directory that it was read from.
@@ -70,6 +72,7 @@ impl Platforms {
             driver: OnceLock::new(),
             presence: watch::Sender::new(()),
             presets: broadcast::Sender::new(PRESET_LISTS_MAX),
+            moving: MovingCameras::default(),
             table: Mutex::default(),
             status: Mutex::default(),
             listing: Mutex::default(),

@@ -12,8 +12,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_gb28181::id::GbId;
 use weir_gb28181::platform::{
-    ChannelCommand, ChannelKey, DeviceFlow, DeviceRegistration, LiveKey, Platform, PlatformInput,
-    SenderFilter, SessionId, SubscriptionTopic, TalkFault, TalkMedia,
+    ChannelCommand, ChannelKey, LiveKey, Platform, PlatformInput, SenderFilter, SessionId,
+    SubscriptionTopic, TalkFault, TalkMedia,
 };
 use weir_sip::endpoint::{EndpointEvent, ExchangeId};
 use weir_video::camera::Invitation;
@@ -189,11 +189,9 @@ impl PlatformHub {
         let before = self.accounts.lock().insert(device, account);
         self.step(PlatformInput::Configure(device, settings));
         let is_changed = before.is_some_and(|before| before.password != password);
-        if is_changed && let Some(last) = self.forget_register(device) {
-            let flow = DeviceFlow { address: last.address, connection: None };
-            let (expires_s, is_behind_nat, is_fresh) = (0, false, false);
-            let ended = DeviceRegistration { device, flow, expires_s, is_behind_nat, is_fresh };
-            self.step(PlatformInput::Registered(ended));
+        // It has not signed off, so it is missed if it does not come back.
+        if is_changed && self.forget_register(device).is_some() {
+            self.step(PlatformInput::Expire(device));
         }
     }
 

@@ -7,6 +7,7 @@ use tokio::io::AsyncReadExt;
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
+use weir_gb28181::framing::{PacketSieve, PacketVerdict, ssrc_of, take_frame};
 use weir_gb28181::platform::{PlatformInput, SenderFilter, SenderVerdict, SessionId};
 use weir_media_rules::camera::{RtpCodec, RtpTrack, SourceFormat};
 use weir_video::camera::InvitedEvent;
@@ -22,6 +23,7 @@ const REPORT_INTERVAL_MS: u64 = 1_000;
 pub(super) struct StreamIntake {
     session: SessionId,
     filter: SenderFilter,
+    sieve: PacketSieve,
     codec: RtpCodec,
     is_ordered: bool,
     events: mpsc::Sender<InvitedEvent>,
@@ -30,26 +32,6 @@ pub(super) struct StreamIntake {
     /// When the next report of each kind is due.
     heard_ms: u64,
     stranger_ms: u64,
-}
-
-/// `None` for what is not RTP, such as RTCP on the same port (RFC 5761 §4).
-fn ssrc_of(packet: &[u8]) -> Option<u32> {
-    let &[first, second, .., a, b, c, d] = packet.first_chunk::<12>()?;
-    let is_rtp = first >> 6 == 2 && !(192..=223).contains(&second);
-    is_rtp.then_some(u32::from_be_bytes([a, b, c, d]))
-}
-
-/// Takes a whole packet off the front of a TCP stream (RFC 4571 §2). Some devices put `$` and a
-/// channel before the length, as RTSP does; then the third byte cannot begin RTP.
-fn take_frame<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
-    let framed = match *bytes {
-        [b'$', _, 0..0x80, ..] => bytes.get(2..)?,
-        plain => plain,
-    };
-    let (length, rest) = framed.split_first_chunk()?;
-    let (frame, rest) = rest.split_at_checked(usize::from(u16::from_be_bytes(*length)))?;
-    *bytes = rest;
-    Some(frame)
 }
 
 struct MediaConnection {
@@ -75,7 +57,18 @@ impl StreamIntake {
         orders: mpsc::Sender<HubOrder>,
     ) -> Self {
         let (is_ordered, began, heard_ms, stranger_ms) = (false, Instant::now(), 0, 0);
-        Self { session, filter, codec, is_ordered, events, orders, began, heard_ms, stranger_ms }
+        Self {
+            session,
+            filter,
+            sieve: PacketSieve::default(),
+            codec,
+            is_ordered,
+            events,
+            orders,
+            began,
+            heard_ms,
+            stranger_ms,
+        }
     }
 
     /// Its waits are bounded by the platform, which closes a session that it hears nothing of.
@@ -150,7 +143,25 @@ impl StreamIntake {
     }
 
     async fn take(&mut self, from: IpAddr, packet: &[u8]) {
-        let (Some(ssrc), now_ms) = (ssrc_of(packet), self.now_ms()) else { return };
+        if !self.filter.knows(from) {
+            if ssrc_of(packet).is_some() {
+                self.note_stranger(from);
+            }
+            return;
+        }
+        match self.sieve.judge(self.now_ms(), packet) {
+            PacketVerdict::Stream { ssrc, held } => {
+                for packet in held.into_iter().chain([packet.to_vec()]) {
+                    self.pass_on(from, ssrc, packet).await;
+                }
+            }
+            PacketVerdict::Skipped => {}
+            PacketVerdict::Garbled => self.report(PlatformInput::Garbled(self.session)),
+        }
+    }
+
+    async fn pass_on(&mut self, from: IpAddr, ssrc: u32, packet: Vec<u8>) {
+        let now_ms = self.now_ms();
         match self.filter.judge(now_ms, from, ssrc) {
             SenderVerdict::First => {
                 let tracks = vec![RtpTrack { codec: self.codec, clock: CLOCK_RATE, config: None }];
@@ -158,13 +169,12 @@ impl StreamIntake {
                 let _closed = self.events.send(InvitedEvent::Begin(format)).await;
             }
             SenderVerdict::Next => {}
-            SenderVerdict::OtherStream => return,
-            SenderVerdict::Stranger => return self.note_stranger(from),
+            SenderVerdict::OtherStream | SenderVerdict::Stranger => return,
         }
         if now_ms >= self.heard_ms {
             self.heard_ms = now_ms + REPORT_INTERVAL_MS;
             self.report(PlatformInput::Heard { session: self.session, ssrc });
         }
-        let _closed = self.events.send(InvitedEvent::Packet(packet.to_vec())).await;
+        let _closed = self.events.send(InvitedEvent::Packet(packet)).await;
     }
 }

@@ -108,7 +108,7 @@ impl PlatformHub {
             return Some(from);
         }
         let device = *self.devices_at.get(&address)?;
-        self.platform.channels(device).any(|channel| channel.item.id == from).then_some(device)
+        self.platform.listed(device, from).map(|_| device)
     }
 
     /// The error is the status to answer with.

@@ -190,7 +190,7 @@ async fn only_a_listed_device_with_its_present_password_is_heard() {
     bench.told(|it| matches!(it, DriverEvent::Unreadable { .. })).await;
     assert!(bench.ask("MESSAGE", DEVICE, "", &alive).await.starts_with("SIP/2.0 200"));
     bench.driver.admit(id(DEVICE), account("another")).await;
-    let left = PlatformEvent::Offline(id(DEVICE), OfflineReason::Unregistered);
+    let left = PlatformEvent::Offline(id(DEVICE), OfflineReason::Expired);
     bench.told(|it| *it == DriverEvent::Platform(left.clone())).await;
     assert!(bench.ask("MESSAGE", DEVICE, "", &alive).await.starts_with("SIP/2.0 403"));
 }
@@ -244,14 +244,15 @@ async fn a_picture_comes_by_tcp_once_its_device_registers_and_ends_with_its_sour
     assert_eq!(between(&invite, "Subject: ", "\r"), subject);
     // It connects before it answers, sends RTCP first, and cuts a packet in two.
     let mut media = TcpStream::connect(media_address(&invite, "m=video ")).await.unwrap();
-    let bytes = [rtp(200, 1, 0), rtp(96, 7, 1), rtp(96, 7, 2)].map(|it| [vec![0, 13], it].concat());
-    let bytes = bytes.concat();
-    media.write_all(&bytes[..35]).await.unwrap();
+    let bytes = [rtp(200, 1, 0), rtp(96, 7, 0), rtp(96, 7, 1), rtp(96, 7, 2)];
+    let bytes = bytes.map(|it| [vec![0, 13], it].concat()).concat();
+    media.write_all(&bytes[..50]).await.unwrap();
     bench.accept(&invite, "TCP/RTP/AVP").await;
     bench.hear("ACK sip:").await;
     assert!(begins(&next(&mut stream).await, true));
+    assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 0)));
     assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 1)));
-    media.write_all(&bytes[35..]).await.unwrap();
+    media.write_all(&bytes[50..]).await.unwrap();
     assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 2)));
     // A length may begin with the byte that others put before theirs.
     let long = [rtp(96, 7, 3), vec![0; 0x2400 - 13]].concat();
@@ -286,6 +287,31 @@ async fn a_device_that_refuses_tcp_sends_by_udp_and_no_stranger_is_heard() {
     assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 2)));
     assert_eq!(next(&mut stream).await, InvitedEvent::Packet(rtp(96, 7, 4)));
     bench.stop.cancel();
+    bench.hear("BYE sip:").await;
+}
+
+#[tokio::test]
+async fn a_stream_that_turns_to_noise_is_told_as_damaged_and_hung_up() {
+    let bench = Bench::online().await;
+    let (mut stream, _keys) = bench.watch(false).await;
+    let invite = bench.hear("INVITE sip:").await;
+    bench.accept(&invite, "TCP/RTP/AVP").await;
+    let mut media = TcpStream::connect(media_address(&invite, "m=video ")).await.unwrap();
+    media.write_all(&[vec![0, 13], rtp(96, 7, 1)].concat().repeat(2)).await.unwrap();
+    let noise = async {
+        let mut pace = tokio::time::interval(Duration::from_millis(50));
+        while media.write_all(&[1; 1_000]).await.is_ok() {
+            pace.tick().await;
+        }
+    };
+    let failure = async {
+        loop {
+            if let InvitedEvent::Failed(state, _) = next(&mut stream).await {
+                return state;
+            }
+        }
+    };
+    assert_eq!(tokio::join!(failure, timeout(PATIENCE, noise)).0, CameraState::Damaged);
     bench.hear("BYE sip:").await;
 }
 

@@ -56,6 +56,7 @@ impl PlatformHub {
             | LiveFailure::NoAnswer
             | LiveFailure::Refused(_)
             | LiveFailure::UnusableAnswer => CameraState::DeviceRefuses,
+            LiveFailure::Garbled => CameraState::Damaged,
             LiveFailure::NoMedia
             | LiveFailure::Stranger(_)
             | LiveFailure::Stalled
@@ -63,7 +64,11 @@ impl PlatformHub {
         };
         let texts = faults.iter().map(|fault| BilingualText::from(fault.text()));
         let (zh, en): (Vec<_>, Vec<_>) = texts.map(|text| (text.zh, text.en)).unzip();
-        let why = format!("{} / {}", zh.join("；"), en.join("; "));
+        let why = match state {
+            // It has words of its own, as for any source.
+            CameraState::Damaged => String::new(),
+            _ => format!("{} / {}", zh.join("；"), en.join("; ")),
+        };
         // A source whose queue is full finds out by its own timeout.
         let _full = watcher.events.try_send(InvitedEvent::Failed(state, why));
     }

@@ -1,6 +1,7 @@
 //! The cascade: a site registers at upper platforms as one device, whose channels are cameras of
 //! any site that the directory offers to them.
 
+mod alarms;
 mod api;
 pub mod cli;
 mod feature;

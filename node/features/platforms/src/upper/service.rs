@@ -14,6 +14,7 @@ use weir_model::id::{SiteId, UpperId};
 use weir_model::text;
 use weir_steering::SteeringApi;
 
+use super::alarms::UpperAlarms;
 use super::link::{self, LinkParts, UpperAccount};
 use super::offer::{OfferedChannels, offered_channels};
 use super::status::{SharedProgress, UpperReport, UpperState};
@@ -52,10 +53,14 @@ impl Uppers {
         directory.gb_uppers().filter(|(_, upper)| is_own(upper)).collect()
     }
 
+    fn report(&self, id: &UpperId) -> UpperReport {
+        lock(&self.progress).get(id).map(SharedProgress::report).unwrap_or_default()
+    }
+
     /// Nothing, unless this node serves the site.
     pub(super) fn reports(&self) -> Vec<(UpperId, UpperReport)> {
         let own = if self.sites.has_devices() { self.own(&self.directory()) } else { Vec::new() };
-        let (progress, is_on) = (lock(&self.progress), self.driver().is_some());
+        let is_on = self.driver().is_some();
         let off = || {
             let problem = text!(
                 "站点的节点未开通国标端口；请配置 [gb28181]，或查看 weir doctor",
@@ -64,18 +69,15 @@ impl Uppers {
             let problem = Some(problem.into());
             UpperReport { state: UpperState::Off, problem, ..UpperReport::default() }
         };
-        let report = |id: &UpperId| match is_on {
-            true => progress.get(id).map(SharedProgress::report).unwrap_or_default(),
-            false => off(),
-        };
+        let report = |id: &UpperId| if is_on { self.report(id) } else { off() };
         own.into_iter().map(|(id, _)| (id.clone(), report(&id))).collect()
     }
 
     pub(super) async fn keep_links(self: Arc<Self>, stop: CancellationToken) {
-        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL);
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL).on(self.records.alarm_changes());
         let (mut links, mut tasks) = (BTreeMap::new(), JoinSet::new());
         let mut read_from: Option<(Arc<Directory>, BTreeSet<SiteId>)> = None;
-        let mut wanted = Vec::new();
+        let (mut wanted, mut alarms) = (Vec::new(), UpperAlarms::default());
         loop {
             let directory = self.directory();
             let is_reached = |site: &&SiteId| **site == self.sites.own || self.sites.reaches(site);
@@ -92,6 +94,9 @@ impl Uppers {
             }
             while tasks.try_join_next().is_some() {}
             self.reconcile(&wanted, &mut links, &mut tasks);
+            let reports = wanted.iter().map(|one| (&one.account, self.report(&one.account.id)));
+            let reports: Vec<_> = reports.collect();
+            alarms.follow(&self.platforms, reports).await;
             // Passwords are saved and sites fall silent without a word.
             wakeup.again_if(!wanted.is_empty() || !links.is_empty());
             if stop.run_until_cancelled(wakeup.wait()).await.is_none() {

@@ -66,6 +66,8 @@ pub(crate) struct SteerRequest {
     pub(crate) zoom: Option<i32>,
     /// The name of a preset of the directory, or else a token.
     pub(crate) preset: Option<String>,
+    /// In place of `preset`: a preset's token, which is never read as a name.
+    pub(crate) token: Option<String>,
     /// Tells one person's windows apart: up to 40 letters, digits and hyphens.
     pub(crate) console: Option<String>,
     /// Rises with each request of a console, so that one that was overtaken is refused.
@@ -230,9 +232,15 @@ fn command(request: &SteerRequest, named: &[Preset]) -> Result<Option<SteerComma
         SteerAction::Stop => SteerCommand::Stop,
         SteerAction::Release => return Ok(None),
         SteerAction::Preset => {
-            let wanted = request.preset.as_ref().ok_or(SteerFailure::Invalid)?;
-            let known = named.iter().find(|one| one.name == *wanted);
-            let token = Some(known.map_or(wanted, |one| &one.token)).filter(|one| is_token(one));
+            let token = match (&request.preset, &request.token) {
+                (Some(wanted), None) => {
+                    let known = named.iter().find(|one| one.name == *wanted);
+                    Some(known.map_or(wanted, |one| &one.token))
+                }
+                (None, token) => token.as_ref(),
+                (Some(_), Some(_)) => None,
+            };
+            let token = token.filter(|one| is_token(one));
             SteerCommand::Preset(token.ok_or(SteerFailure::Invalid)?.clone())
         }
     }))

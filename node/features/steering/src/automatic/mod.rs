@@ -7,7 +7,7 @@ mod rules;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures_util::StreamExt;
@@ -17,6 +17,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::time::sleep;
 use weir_cameras::planned_turn::PlannedRecall;
 use weir_core::clock_and_random::wall;
+use weir_core::files::site_files::lock;
 use weir_core::records::RecordChange;
 use weir_core::tasks::Tasks;
 use weir_media_rules::camera::steering::{SteerCommand, SteerRank};
@@ -48,7 +49,7 @@ struct Recalls {
 
 impl Recalls {
     fn latest(&self) -> MutexGuard<'_, BTreeMap<CameraId, RecordId>> {
-        self.latest.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.latest)
     }
 
     async fn follow(self, mut planned: Receiver<PlannedRecall>) {

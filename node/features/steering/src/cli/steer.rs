@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use tokio::time::{Instant, MissedTickBehavior, interval};
-use weir_http::cli::client::Client;
+use weir_http::cli::client::{Client, ClientError};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::tr;
@@ -65,6 +65,9 @@ pub enum SteerCommandLine {
         at: SteeredCamera,
         /// Its name in the directory, or its token / 目录中的名称或预置位编号
         preset: String,
+        /// Read it as a token, even if a preset has that name / 按编号理解，即使有同名的预置位
+        #[arg(long)]
+        token: bool,
     },
     /// Stop a camera / 停止转动
     Stop(SteeredCamera),
@@ -117,7 +120,11 @@ impl SteeredCamera {
         while tokio::time::timeout_at(until, renewals.tick()).await.is_ok()
             && Instant::now() < until
         {
-            self.order(&request).await?;
+            match self.client().post::<SteeringState>(&self.path("steering"), &request).await {
+                // The next renewal moves it again.
+                Err(ClientError::Problem(problem)) if problem.kind.ends_with(":steering-late") => {}
+                renewed => drop(renewed?),
+            }
         }
         self.order(&plain(SteerAction::Stop)).await
     }
@@ -159,8 +166,9 @@ pub async fn run_steer(command: SteerCommandLine) -> Result<()> {
         SteerCommandLine::Step { at, direction } => {
             (at.order(&direction.request(SteerAction::Step)).await?, at)
         }
-        SteerCommandLine::Goto { at, preset } => {
-            let request = SteerRequest { preset: Some(preset), ..plain(SteerAction::Preset) };
+        SteerCommandLine::Goto { at, preset, token } => {
+            let (preset, token) = if token { (None, Some(preset)) } else { (Some(preset), None) };
+            let request = SteerRequest { preset, token, ..plain(SteerAction::Preset) };
             (at.order(&request).await?, at)
         }
     };

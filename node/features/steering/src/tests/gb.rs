@@ -143,6 +143,17 @@ fn a_new_preset_overwrites_none_of_the_device_or_of_the_directory() {
 }
 
 #[test]
+fn a_token_is_not_taken_for_the_name_of_another_preset() {
+    let (Bench { rig, .. }, device) = &start();
+    let go = |request| rig.person("dispatcher").post(TOWER, request);
+    go(json!({ "action": "preset", "token": "2" })).unwrap();
+    go(json!({ "action": "preset", "preset": "2" })).unwrap();
+    let both = go(json!({ "action": "preset", "preset": "2", "token": "2" }));
+    assert_eq!(both.unwrap_err().status, 400);
+    assert_eq!(device.told(), [2, 9].map(PtzCommand::GoToPreset));
+}
+
+#[test]
 fn what_cannot_be_steered_says_why() {
     let (Bench { rig, .. }, device) = &start();
     for (who, camera, request, status) in [

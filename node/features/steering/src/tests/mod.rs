@@ -87,7 +87,7 @@ site = "HQ"
 name = "塔顶"
 url = "gb28181://34020000001320000001/34020000001310000001"
 steers = true
-preset = [{{ name = "坝顶", token = "1" }}]
+preset = [{{ name = "坝顶", token = "1" }}, {{ name = "2", token = "9" }}]
 "#
     )
 }

@@ -8,6 +8,7 @@ use weir_core::clock_and_random::wall;
 use weir_core::local_time::site_time;
 use weir_dispatch::alarm::RaisedAlarm;
 use weir_gb28181::ptz::PtzCommand;
+use weir_model::bilingual::BilingualText;
 use weir_model::directory::Level;
 use weir_model::id::{CameraId, RecordId};
 use weir_steering::GbHeads;
@@ -228,6 +229,64 @@ fn steering_reaches_a_device_only_while_it_is_online() {
     let list = [format!("<PresetList Num=\"1\">{item}</PresetList>")];
     let listed = meanwhile(&bench, heads.presets(camera), || device.answer("PresetQuery", &list));
     assert_eq!(listed.unwrap(), [(3, "水尺".to_owned())]);
+}
+
+const LEFT: PtzCommand = PtzCommand::Move { pan: -31, tilt: 0, zoom: 0 };
+const STOP: &str = "<PTZCmd>A50F0100000000B5<";
+
+fn moving(bench: &Bench) -> String {
+    let file = bench.rig.core.config.data.join("gb28181/moving.txt");
+    std::fs::read_to_string(file).unwrap_or_default()
+}
+
+fn steer(bench: &Bench, command: PtzCommand) -> BoxFuture<'static, Result<(), BilingualText>> {
+    DeviceHeads(bench.platforms.clone()).control(CameraId::new("up").unwrap(), command)
+}
+
+fn turning(bench: &Bench) -> TestDevice<'_> {
+    let device = TestDevice::recorder(bench, &items());
+    meanwhile(bench, steer(bench, LEFT), || drop(device.expect("<PTZCmd>"))).unwrap();
+    bench.rig.until("it is noted", || !moving(bench).is_empty());
+    device
+}
+
+fn is_stopped_when_it_registers(bench: &Bench, device: &TestDevice<'_>) {
+    assert_eq!(device.register(PASSWORD, 3_600), 200);
+    bench.settle();
+    assert!(device.expect(STOP).contains(&channel(1)));
+    bench.rig.until("it is forgotten", || moving(bench).is_empty());
+}
+
+#[test]
+fn a_camera_that_turned_when_its_node_died_is_stopped_by_the_next_start() {
+    let before = Bench::start(&with_camera(""));
+    drop(turning(&before));
+    let written = moving(&before);
+    drop(before);
+    let bench = Bench::start_with(&with_camera(""), |rig| {
+        std::fs::create_dir_all(rig.core.config.data.join("gb28181")).unwrap();
+        std::fs::write(rig.core.config.data.join("gb28181/moving.txt"), written).unwrap();
+    });
+    is_stopped_when_it_registers(&bench, &TestDevice::new(&bench, RECORDER));
+}
+
+#[test]
+fn a_stop_that_found_its_device_away_is_sent_when_that_is_back() {
+    let bench = Bench::start(&with_camera(""));
+    let device = turning(&bench);
+    assert_eq!(device.register(PASSWORD, 0), 200);
+    bench.rig.until("it has left", || bench.recorder()["state"] == "offline");
+    bench.rig.block_on(steer(&bench, PtzCommand::STOP)).unwrap_err();
+    is_stopped_when_it_registers(&bench, &device);
+}
+
+#[test]
+fn a_stop_reaches_a_camera_that_has_left_the_directory() {
+    let bench = Bench::start(&with_camera(""));
+    let device = turning(&bench);
+    bench.rig.apply(&recorder(""));
+    meanwhile(&bench, steer(&bench, PtzCommand::STOP), || drop(device.expect(STOP))).unwrap();
+    bench.rig.until("it is forgotten", || moving(&bench).is_empty());
 }
 
 /// Awaits `asked` while the device does its part.

@@ -12,18 +12,24 @@ use weir_model::text;
 
 use super::peer::{SipPeer, between, proof};
 use super::{Bench, DEVICE, OWN, PASSWORD, tower};
+use crate::upper::alarms::LOST;
 use crate::upper::api::PATH;
 
 const CITY: &str = "34020000002000000099";
 const TOWER: &str = "34020000001310000001";
 const FAR: &str = "34020000001310000002";
 
-/// The site of `far` has no node, so nothing opens its address.
 fn offer(bench: &Bench, city: &SipPeer<'_>, channels: &[(&str, &str)]) {
+    offer_with(bench, city, channels, "");
+}
+
+/// The site of `far` has no node, so nothing opens its address.
+fn offer_with(bench: &Bench, city: &SipPeer<'_>, channels: &[(&str, &str)], entries: &str) {
     let channel = |(camera, id): &(&str, &str)| format!("{{ camera = '{camera}', id = '{id}' }}");
     let channels: Vec<String> = channels.iter().map(channel).collect();
     bench.rig.apply(&format!(
-        "{}[[camera]]\nid = 'far'\nsite = 'R3'\nname = '远处'\nurl = 'rtsp://127.0.0.1/far'\n\
+        "{entries}{}[[camera]]\nid = 'far'\nsite = 'R3'\nname = '远处'\n\
+         url = 'rtsp://127.0.0.1/far'\n\
          [[gb_upper]]\nid = 'city'\nname = '市平台'\nsite = 'HQ'\naddress = '{}'\n\
          server_id = '{CITY}'\ncharset = 'utf-8'\nsteering = true\nalarms = true\nchannel = [{}]",
         tower(),
@@ -73,6 +79,29 @@ fn a_site_registers_with_its_password_says_why_it_is_refused_and_signs_off() {
     bench.rig.apply(&tower());
     let last = city.accept(&["REGISTER sip:", "Expires: 0"]);
     assert_eq!(between(&last, "Call-ID:", "\r"), between(&third, "Call-ID:", "\r"));
+}
+
+#[test]
+fn a_platform_that_stays_lost_is_an_alarm_until_it_is_back_or_no_longer_listed() {
+    for is_back in [true, false] {
+        let bench = Bench::start();
+        let (city, rig) = (SipPeer::new(&bench, CITY), &bench.rig);
+        let policy = "[[escalation]]\nsite = 'HQ'\nfault_after_s = 3\n";
+        offer_with(&bench, &city, &[], policy);
+        city.answer(&city.expect(&["REGISTER sip:"]), "403 Forbidden", "");
+        rig.until("it has failed", || status(&bench)["state"] == "failed");
+        assert!(!rig.has_alarm(LOST), "it may still come back");
+        rig.advance(Duration::from_secs(5));
+        rig.until("it is told", || rig.has_alarm(LOST));
+        if is_back {
+            city.accept(&["REGISTER sip:"]);
+            rig.until("it is registered", || status(&bench)["state"] == "registered");
+        } else {
+            rig.apply(&tower());
+        }
+        rig.advance(Duration::from_secs(1));
+        rig.until("it is over", || !rig.has_alarm(LOST));
+    }
 }
 
 #[test]

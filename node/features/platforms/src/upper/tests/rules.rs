@@ -41,7 +41,34 @@ fn a_stream_begins_at_a_key_frame_keeps_its_time_and_takes_up_sound_at_the_next(
     assert!(pack(UnitKind::Still, UnitCodec::Jpeg, 50, None).is_empty());
     let second = pack(UnitKind::Key, h265, 70, Some(alaw));
     assert!(maps(&second, [0x90, 0xc0]));
+    assert!(maps(&first, [0xe0, 0xff]) && maps(&second, [0xe1, 0xff]), "the map's version rises");
     assert_eq!(time(&second) - time(&pack(UnitKind::Sound, alaw, 60, Some(alaw))), 900);
+}
+
+#[test]
+fn b_frames_are_decoded_in_order_and_before_they_are_shown() {
+    let rtp = GbRtpPacker { payload_type: 96, ssrc: 5, sequence: 0, is_tcp: false };
+    let mut packer = PicturePacker::new(rtp);
+    let low_bits = |time: &[u8]| {
+        let part = |at: usize| u32::from(u16::from_be_bytes([time[at], time[at + 1]]) >> 1);
+        (part(1) << 15) | part(3)
+    };
+    let order = (0..5).flat_map(|group| [4, 2, 1, 3].map(|frame| group * 4 + frame));
+    let frames = [0].into_iter().chain(order).enumerate().map(|(nth, frame): (_, u32)| {
+        let kind = if nth == 0 { UnitKind::Key } else { UnitKind::Delta };
+        let unit = VideoUnit::picture(kind, frame * 40, vec![7]);
+        let packet = packer.pack(&VideoUnit { is_reordered: nth > 1, ..unit }, None).concat();
+        let pes = &packet[packet.windows(4).rposition(|code| code == [0, 0, 1, 0xe0]).unwrap()..];
+        let decoded = low_bits(&pes[if pes[7] == 0xc0 { 14 } else { 9 }..]);
+        (frame, decoded, low_bits(&pes[9..]))
+    });
+    let frames: Vec<_> = frames.collect();
+    assert!(frames.iter().all(|(_, decoded, shown)| decoded <= shown), "{frames:?}");
+    assert!(frames.is_sorted_by(|one, next| one.1 < next.1), "{frames:?}");
+    for pair in frames[12..].windows(2) {
+        assert_eq!(pair[1].1 - pair[0].1, 3_600, "{frames:?}");
+        assert_eq!(pair[1].2 - pair[1].0 * 3_600, pair[0].2 - pair[0].0 * 3_600);
+    }
 }
 
 #[test]
