@@ -149,8 +149,8 @@ fn footage_use(
         Pulled { until, .. } => {
             let until = time(until);
             (
-                format!("预案触发{zh}录像，至 {until}"),
-                format!("a plan has {en} recorded until {until}"),
+                format!("预案或会商触发{zh}录像，至 {until}"),
+                format!("a plan or a meeting has {en} recorded until {until}"),
             )
         }
         Fetched { from, until, bytes, .. } => {
