@@ -132,6 +132,7 @@ pub(crate) async fn order(
     let (meeting, who) = meetings.hosted(&named, &headers).await?;
     let standing = meetings.standing(&meeting, who.as_ref());
     meetings.order(&meeting, order, who).await?;
+    let meeting = meetings.current(meeting.id()).await?;
     // A chair who has ended it is no longer known as one.
-    meetings.answer(&*meetings.current(meeting.id()).await?, standing).await.map(Json)
+    meetings.answer(&meeting, standing).await.map(Json)
 }
