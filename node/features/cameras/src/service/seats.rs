@@ -102,9 +102,10 @@ impl NodeVideo {
     }
 
     /// Over a satellite the main stream is asked for, and the sender's node chooses the layer.
+    /// A field unit that this node knows only from a meeting has one stream.
     fn has_small_stream(&self, source: &CameraId) -> Result<bool, CameraUnavailable> {
         match self.seats.site_of(source) {
-            Some(site) => Ok(self.is_near(&site)),
+            Some(site) => Ok(is_seat_source(source) && self.is_near(&site)),
             None => self.has_second(source),
         }
     }

@@ -15,6 +15,8 @@ use super::scene::{
 
 /// A speaker stays chosen at least so long.
 const SPEAKER_HOLD_DURATION_MS: u64 = 2_000;
+/// While he goes on, another is chosen only after speaking for so long.
+const INTERRUPTION_DURATION_MS: u64 = 1_000;
 /// The most that a sender is told to spend on each layer of its camera.
 pub(crate) const LARGE_KBIT_S_MAX: u32 = 700;
 pub(crate) const SMALL_KBIT_S_MAX: u32 = 80;
@@ -33,6 +35,10 @@ pub(crate) struct Layouts {
     /// Those present who were chosen as the speaker, the last one first.
     speakers: Vec<String>,
     held_until_ms: u64,
+    /// Who spoke last of those without a picture. He gets a tile, but is not chosen.
+    voice: Option<String>,
+    /// Who speaks now, and since when.
+    began_ms: BTreeMap<String, u64>,
     seats: BTreeMap<ParticipantId, ViewerMemory>,
 }
 
@@ -61,16 +67,31 @@ impl Layouts {
         viewers.iter().map(arrange).collect()
     }
 
-    /// A speaker keeps the floor while he speaks, whoever interrupts.
+    /// The one who began last is chosen, so that a noisy microphone keeps nobody from the floor.
     fn choose_speaker(&mut self, now_ms: u64, people: &[Present]) {
         self.speakers.retain(|who| people.iter().any(|one| one.who == *who));
-        let mut speaking = people.iter().filter(|one| one.is_speaking && !one.is_cut_off);
-        let goes_on = speaking.clone().any(|one| self.speakers.first() == Some(&one.who));
-        if let Some(next) = speaking.next().filter(|_| !goes_on && now_ms >= self.held_until_ms) {
-            self.speakers.retain(|who| *who != next.who);
-            self.speakers.insert(0, next.who.clone());
+        let speaking = || people.iter().filter(|one| one.is_speaking && !one.is_cut_off);
+        let began_ms = |one: &Present| self.began_ms.get(&one.who).copied().unwrap_or(now_ms);
+        let began_ms: BTreeMap<_, _> =
+            speaking().map(|one| (one.who.clone(), began_ms(one))).collect();
+        let latest = |has_picture: bool| {
+            let alike = speaking().filter(|one| one.picture.is_some() == has_picture);
+            alike.filter_map(|one| Some((*began_ms.get(&one.who)?, &one.who))).max()
+        };
+        if let Some((_, who)) = latest(false) {
+            self.voice = Some(who.clone());
+        }
+        let goes_on = self.speakers.first().is_some_and(|who| began_ms.contains_key(who));
+        if let Some((since_ms, who)) = latest(true)
+            && self.speakers.first() != Some(who)
+            && now_ms >= self.held_until_ms
+            && (!goes_on || now_ms >= since_ms + INTERRUPTION_DURATION_MS)
+        {
+            self.speakers.retain(|other| other != who);
+            self.speakers.insert(0, who.clone());
             self.held_until_ms = now_ms + SPEAKER_HOLD_DURATION_MS;
         }
+        self.began_ms = began_ms;
     }
 
     /// What is shown, who is pinned, the speaker, then pictures before names, each by who spoke
@@ -80,7 +101,11 @@ impl Layouts {
         people.sort_by_cached_key(|one| {
             let spoke = self.speakers.iter().position(|who| *who == one.who).unwrap_or(usize::MAX);
             let is_pinned = scene.pinned.as_ref() == Some(&one.who);
-            (one.is_cut_off, !is_pinned, spoke != 0, one.picture.is_none(), spoke)
+            let is_heard = match one.picture {
+                Some(_) => spoke == 0,
+                None => self.voice.as_ref() == Some(&one.who),
+            };
+            (one.is_cut_off, !is_pinned, !is_heard, one.picture.is_none(), spoke)
         });
         let shown = scene.shown.iter().map(|shown| {
             let is_sender = |one: &Present| shown.who.as_ref() == Some(&one.who);

@@ -71,7 +71,7 @@ impl Bench {
 }
 
 #[test]
-fn the_speaker_is_large_for_two_seconds_at_least_and_while_he_goes_on() {
+fn the_speaker_is_large_for_two_seconds_at_least_and_through_a_cough() {
     let mut bench = Bench::new("a b c me");
     assert_eq!(bench.sees("me"), "A b c");
     assert_eq!(bench.speak(100, "c").sees("me"), "C b a", "only two slots change");
@@ -79,6 +79,16 @@ fn the_speaker_is_large_for_two_seconds_at_least_and_while_he_goes_on() {
     assert_eq!(bench.speak(100, "b").sees("me"), "B c a");
     assert_eq!(bench.speak(9_000, "a b").sees("me"), "B c a");
     assert_eq!(bench.speak(9_000, "").sees("me"), "B c a");
+}
+
+#[test]
+fn noise_that_never_ends_keeps_nobody_from_being_shown() {
+    let mut bench = Bench::new("a b tel me");
+    assert_eq!(bench.speak(0, "tel").sees("me"), "A tel:NoCamera b");
+    assert_eq!(bench.speak(100, "tel b").sees("me"), "B tel:NoCamera a");
+    assert_eq!(bench.speak(5_000, "tel b a").sees("me"), "B tel:NoCamera a");
+    assert_eq!(bench.speak(1_000, "tel b a").sees("me"), "A tel:NoCamera b");
+    assert_eq!(bench.speak(9_000, "tel b a").sees("me"), "A tel:NoCamera b");
 }
 
 #[test]
