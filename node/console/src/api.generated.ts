@@ -2494,7 +2494,7 @@ export interface components {
             /** @description Empty at a site that takes no part in the conference. */
             people: components["schemas"]["MeetingPerson"][];
             pinned: string | null;
-            /** @description Refused or removed, with their page still open. Only hosts are told. */
+            /** @description Those who can be admitted after all. Only hosts are told. */
             refused: components["schemas"]["MeetingGuest"][];
             /** @description The run of the plan or alarm that opened it. */
             run: string | null;
@@ -3264,6 +3264,62 @@ export interface components {
             sha256: string | null;
             site: string;
             state: components["schemas"]["RecordingState"];
+        };
+        /** @enum {string} */
+        ParticipantPhase: "lobby" | "refused" | "in";
+        /** @description The most that each layer should send. At 0 it is switched off. */
+        ParticipantRates: {
+            large_kbit_s: number;
+            small_kbit_s: number;
+        };
+        ParticipantRequest: {
+            /** @description Only guests need it: 16 to 64 random characters that their browser keeps. */
+            device?: string | null;
+        };
+        ParticipantSending: {
+            camera: components["schemas"]["ParticipantRates"];
+            /** @description Present while the host shows this seat's screen. */
+            screen: components["schemas"]["ParticipantRates"] | null;
+        };
+        /**
+         * @description A seat's WebRTC sessions.
+         * @enum {string}
+         */
+        ParticipantSession: "line" | "slots" | "camera" | "screen";
+        ParticipantState: {
+            /** @description The names of the sites that are not heard here. */
+            cut_off: string[];
+            /** @description Whether the person has a telephone that can be rung. */
+            has_telephone: boolean;
+            is_host: boolean;
+            /** @description By a host. */
+            is_muted: boolean;
+            line: components["schemas"]["LineState"];
+            name: string;
+            number: string;
+            /** @description Absent if nothing but `speaking` has changed about them since the version `after`. */
+            people: components["schemas"]["MeetingPerson"][] | null;
+            /** @description Only a seat that is `in` sees or hears anything. */
+            phase: components["schemas"]["ParticipantPhase"];
+            pinned: string | null;
+            seat: string;
+            send: components["schemas"]["ParticipantSending"];
+            shown: components["schemas"]["MeetingShown"] | null;
+            /** @description Those in use. */
+            slots: components["schemas"]["SlotState"][];
+            speaking: string[];
+            title: string;
+            version: number;
+            /** @description Guests in the lobby. Only hosts are told. */
+            waiting: number;
+            who: string;
+        };
+        /** @description What is switched on at a seat's page. */
+        ParticipantSwitches: {
+            camera: boolean;
+            microphone: boolean;
+            /** @description How many slots it can show now, the large one included: 0 to 9. */
+            tiles: number;
         };
         PartyAnswer: {
             gaps: components["schemas"]["Gap"][];
@@ -4110,71 +4166,6 @@ export interface components {
             /** @description In an incident's timeline, the earlier time that an entry of the duty log states. People read it there; `at_ms` is when it was written. */
             stated_ms?: number;
         };
-        /** @enum {string} */
-        SeatPhase: "lobby" | "refused" | "in";
-        /** @description The most that each layer should send. At 0 it is switched off. */
-        SeatRates: {
-            large_kbit_s: number;
-            small_kbit_s: number;
-        };
-        SeatRequest: {
-            /** @description Only guests need it: 16 to 64 random characters that their browser keeps. */
-            device?: string | null;
-        };
-        SeatSending: {
-            camera: components["schemas"]["SeatRates"];
-            /** @description Present while the host shows this seat's screen. */
-            screen: components["schemas"]["SeatRates"] | null;
-        };
-        /**
-         * @description A seat's WebRTC sessions.
-         * @enum {string}
-         */
-        SeatSession: "line" | "slots" | "camera" | "screen";
-        SeatSlot: {
-            how: components["schemas"]["SlotShowing"];
-            kind: components["schemas"]["MeetingPictureKind"];
-            name: string;
-            /** @description Its place among the session's media. The large one is 0. */
-            slot: number;
-            who: string | null;
-            why: components["schemas"]["SlotReduction"] | null;
-        };
-        SeatState: {
-            /** @description The names of the sites that are not heard here. */
-            cut_off: string[];
-            /** @description Whether the person has a telephone that can be rung. */
-            has_telephone: boolean;
-            is_host: boolean;
-            /** @description By a host. */
-            is_muted: boolean;
-            line: components["schemas"]["LineState"];
-            name: string;
-            number: string;
-            /** @description Absent if nothing but `speaking` has changed about them since the version `after`. */
-            people: components["schemas"]["MeetingPerson"][] | null;
-            /** @description Only a seat that is `in` sees or hears anything. */
-            phase: components["schemas"]["SeatPhase"];
-            pinned: string | null;
-            seat: string;
-            send: components["schemas"]["SeatSending"];
-            shown: components["schemas"]["MeetingShown"] | null;
-            /** @description Those in use. */
-            slots: components["schemas"]["SeatSlot"][];
-            speaking: string[];
-            title: string;
-            version: number;
-            /** @description Guests in the lobby. Only hosts are told. */
-            waiting: number;
-            who: string;
-        };
-        /** @description What is switched on at a seat's page. */
-        SeatSwitches: {
-            camera: boolean;
-            microphone: boolean;
-            /** @description How many slots it can show now, the large one included: 0 to 9. */
-            tiles: number;
-        };
         /** @description Which numbers get a new password. */
         SecretsRequest: {
             /**
@@ -4457,6 +4448,15 @@ export interface components {
         SlotReduction: "no_camera" | "satellite" | "bandwidth" | "cut_off" | "waiting" | "browser";
         /** @enum {string} */
         SlotShowing: "moving" | "still" | "sound";
+        SlotState: {
+            how: components["schemas"]["SlotShowing"];
+            kind: components["schemas"]["MeetingPictureKind"];
+            name: string;
+            /** @description Its place among the session's media. The large one is 0. */
+            slot: number;
+            who: string | null;
+            why: components["schemas"]["SlotReduction"] | null;
+        };
         /** @description Twelve hours of one element, up to its newest good reading. */
         Sparkline: {
             element: components["schemas"]["Element"];
@@ -4609,6 +4609,8 @@ export interface components {
              * @description Upwards.
              */
             tilt?: number | null;
+            /** @description In place of `preset`: a preset's token, which is never read as a name. */
+            token?: string | null;
             /**
              * Format: int32
              * @description Closer.
