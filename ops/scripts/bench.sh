@@ -7,8 +7,9 @@
 # BENCH_LEARNERS_SECONDS, BENCH_CLICKS make a shorter run; of voice and video
 # BENCH_VOICE_CALLS, BENCH_VOICE_SECONDS, BENCH_VOICE_SEATS, BENCH_TALK_PRESSES,
 # BENCH_TALK_LISTENERS and BENCH_VIDEO_SECONDS. BENCH_VOICE_ONLY=talk measures talk groups alone.
-# Beside mediamtx: BENCH_VIDEO_CAMERAS, BENCH_VIDEO_VIEWERS, BENCH_SECONDS and BENCH_ROUNDS;
-# BENCH_VIDEO_ONLY=cameras or viewers measures that alone.
+# Beside mediamtx and Janus: BENCH_VIDEO_CAMERAS, BENCH_VIDEO_VIEWERS, BENCH_VIDEO_PEOPLE,
+# BENCH_SECONDS and BENCH_ROUNDS; BENCH_VIDEO_ONLY=cameras, viewers, meeting or delay measures that
+# alone.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
@@ -32,9 +33,13 @@ alone=(unshare --net)
 
 # The peer is installed to be measured, not to serve: Debian starts what it installs. One that
 # somebody else installed is left alone.
-peers=(kamailio rtpengine-daemon)
+case $1 in
+voice) peers=(kamailio rtpengine-daemon) ;;
+video) peers=(janus) ;;
+*) peers=() ;;
+esac
 strangers=()
-if [[ $1 == voice && ${WEIR_PACKAGES:-} != there ]]; then
+if [[ ${WEIR_PACKAGES:-} != there ]]; then
     for peer in "${peers[@]}"; do installed "$peer" || strangers+=("$peer"); done
 fi
 
@@ -53,7 +58,13 @@ fi
     else
         cargo build -p weir-tests --features bench --bin bench --bin subject --locked --release
     fi
-    [[ $1 != video ]] || install_video_peers
+    if [[ $1 == video ]]; then
+        install_video_peers
+        bash ops/scripts/browser.sh
+        cargo build --locked --release --manifest-path tests/meeting-load/Cargo.toml \
+            --target-dir target/meeting-load
+        export MEETING_LOAD=$PWD/target/meeting-load/release/meeting-load
+    fi
     "${alone[@]}" ip link set lo up || not_started \
         "本机不允许新建网络命名空间，请以 root 运行" \
         "this machine gives out no network namespace; run this as root"
@@ -75,6 +86,10 @@ by_itself() {
     "${alone[@]}" bash -c 'ip link set lo up && exec "$0" "$@"' "$@"
 }
 
+# Janus and Chromium do no WebRTC with a loopback device alone. This one leads nowhere.
+with_lan='ip link add lan type veth peer name far && ip address add 10.9.0.1/24 dev lan &&
+    ip link set lan up && ip link set far up && ip route add default dev lan'
+
 case $1 in
 consensus)
     for part in ${PARTS:-write read failover satellite catchup start learners}; do
@@ -90,7 +105,7 @@ voice | video)
     # Two sockets a telephone.
     ulimit -n 16384 2>/dev/null || ulimit -n "$(ulimit -H -n)"
     [[ $1 == video && -n ${BENCH_VIDEO_ONLY:-} ]] || by_itself "$bench" "$1"
-    [[ $1 != video ]] || by_itself node tests/browser/video-cost.mjs "$PWD/target/release/weir" \
-        "$video_peers/bin" target/bench
+    [[ $1 != video ]] || by_itself bash -c "$with_lan"' && exec "$0" "$@"' \
+        node tests/browser/video-cost.mjs "$PWD/target/release/weir" "$video_peers/bin" target/bench
     ;;
 esac

@@ -60,12 +60,12 @@ video=(firefox-esr)
 # A bureau's hydrological databases, for the water stories.
 databases=(mariadb-client-core mariadb-server-core odbc-mariadb odbc-postgresql postgresql)
 # The peers that benchmarks are held against: a store; a registrar with its relay; SRT
-# (bad), with what makes the picture.
+# (bad), with what makes the picture; a server for meetings, and the browser that is timed.
 bench=(etcd-server iproute2 util-linux)
 bench_voice=(iproute2 kamailio rtpengine-daemon util-linux)
 bench_video=(
     gstreamer1.0-plugins-bad gstreamer1.0-plugins-base gstreamer1.0-plugins-ugly gstreamer1.0-tools
-    iproute2 util-linux
+    chromium iproute2 janus util-linux
 )
 
 # What packages and their repository are made with, and held against Debian's rules.

@@ -1,66 +1,36 @@
-// The part of `make bench-video` that holds Weir against mediamtx: what recorded cameras and what
-// viewers cost. Each is started anew for each turn under the same foreign load, and all its
-// processes are counted. One JSON object a line; each is also kept, dated, in FIGURES.
+// The part of `make bench-video` that holds Weir against mediamtx and Janus: what recorded cameras,
+// viewers and a meeting cost, and how late a field unit is seen. Each is started anew for each turn
+// under the same foreign load, and all its processes are counted. One JSON object a line; each is
+// also kept, dated, in FIGURES.
 //
 //   video-cost.mjs WEIR PEERS FIGURES      bench.sh names the settings
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { cameraEntry, family, H264, RTSP, Stage, until } from './video-sources.mjs';
-
-function setting(name, usual) {
-  const value = Number(process.env[name] ?? usual);
-  if (!Number.isInteger(value) || value < 1) throw new Error(`${name} must be a whole number above 0`);
-  return value;
-}
+import { delay } from './video-cost-delay.mjs';
+import { meeting } from './video-cost-meeting.mjs';
+import {
+  digits, median, mediamtxVersion, memoryMib, PEER_WEBRTC, processorS, said, SECONDS, setting,
+  START_S, sum, times, WARM_UP_MS, WORK_SHARE_MIN,
+} from './video-figures.mjs';
+import { cameraEntry, H264, RTSP, Stage, until } from './video-sources.mjs';
 
 const CAMERAS = setting('BENCH_VIDEO_CAMERAS', 200);
 const VIEWERS = setting('BENCH_VIDEO_VIEWERS', 100);
-const SECONDS = setting('BENCH_SECONDS', 30);
 const ROUNDS = setting('BENCH_ROUNDS', 3);
-const WARM_UP_MS = Math.min(SECONDS, 10) * 1_000;
-const START_S = 90;
 /** Cameras share so many senders, whose key frames come at different times. */
 const SENDERS = 4;
 const KEY_INTERVAL_S = 2;
 const FILM_S = 4;
-/** Whoever does less of the work is not measured. Up to a second's worth is on its way. */
-const WORK_SHARE_MIN = 0.97 - 1 / SECONDS;
-const TICKS_PER_S = Number(execFileSync('getconf', ['CLK_TCK']));
-const PEER_WEBRTC = 'webrtcAddress: 127.0.0.1:18889\nwebrtcLocalUDPAddress: 127.0.0.1:18189\n'
-  + 'webrtcIPsFromInterfaces: false\nwebrtcAdditionalHosts: [127.0.0.1]\n';
 const VIEWERS_API = '127.0.0.1:19997';
 
 const [weir, peers, figures] = process.argv.slice(2);
-const said = (program, ...args) => execFileSync(program, args).toString().trim();
-/** Its package knows its version; the program itself does not. */
-const PEER = /mediamtx-[\d.]+/.exec(readdirSync(`${peers}/../conda-meta`).join())[0].replace('-', ' ');
 const COMMIT = said('git', 'rev-parse', '--short=12', 'HEAD') + (said('git', 'status', '--porcelain') ? ' and changes' : '');
-const CONDITIONS = `${availableParallelism()} cores, load ${loadavg()[0]} before; ${CAMERAS} cameras of 2 Mbit/s by RTSP `
-  + `over TCP; ${VIEWERS} viewers of 1 Mbit/s by WHEP, played by another mediamtx; ${ROUNDS} rounds of ${SECONDS} s by `
-  + 'turns, the first swapped each round, median of rounds; processor time and proportional memory of all processes, '
-  + 'without the kernel\'s writing to disk; Weir hashes and syncs what it records, the peer does neither';
-
-const sum = (values) => values.reduce((all, one) => all + one, 0);
-const times = (count, make) => Array.from({ length: count }, (_, nth) => make(nth));
-const digits = (value) => Number(value.toPrecision(4));
-
-function median(values) {
-  const sorted = values.toSorted((one, other) => one - other);
-  return (sorted[sorted.length >> 1] + sorted[(sorted.length - 1) >> 1]) / 2;
-}
-
-/** With that of children which have ended. */
-const processorS = (pid) => sum(family(pid).flatMap((one) => (
-  readFileSync(`/proc/${one}/stat`, 'utf8').split(') ').at(-1).split(' ').slice(11, 15).map(Number)
-))) / TICKS_PER_S;
-
-const memoryMib = (pid) => sum(family(pid).map((one) => (
-  Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${one}/smaps_rollup`, 'utf8'))[1])
-))) / 1_024;
+const CONDITIONS = `${availableParallelism()} cores, load ${loadavg()[0]} before; ${ROUNDS} rounds of ${SECONDS} s by `
+  + 'turns, the first swapped each round, median of rounds; processor time and proportional memory are of all '
+  + 'processes, without the kernel\'s writing to disk';
 
 /** The length of each file below a folder that holds anything. */
 const lengths = (folder) => readdirSync(folder, { recursive: true })
@@ -110,8 +80,9 @@ function watch(stage, source) {
 }
 
 /** `ours` and `theirs` start a server under its load. `done` tells the bytes of each file or viewer. */
-const PARTS = {
+const FILMED = {
   cameras: {
+    conditions: `${CAMERAS} cameras of 2 Mbit/s by RTSP over TCP; Weir hashes and syncs what it records, the peer does neither`,
     count: CAMERAS, mbitS: 2, senders: SENDERS,
     async ours(stage) {
       await stage.found(times(CAMERAS, (nth) => `${cameraEntry(`c${nth}`, address(nth))}footage = "continuous"\n`).join(''));
@@ -128,6 +99,7 @@ const PARTS = {
     ],
   },
   viewers: {
+    conditions: `${VIEWERS} viewers of 1 Mbit/s by WHEP, played by another mediamtx`,
     count: VIEWERS, mbitS: 1, senders: 1,
     async ours(stage) {
       await stage.found(cameraEntry('c0', address(0)));
@@ -160,14 +132,24 @@ async function measure({ server, done }, count, bytesPerS) {
   return { cores: digits(usedS / passedS), mib: digits(median(memory)), share: digits(share) };
 }
 
+/** A part `prepare`s what all its turns share. `ours` and `theirs` play a turn, and return what they found. */
+const filmed = (part) => ({
+  ...part,
+  peer: mediamtxVersion,
+  prepare: (stage) => sendFilms(stage, part),
+  ours: async (stage, bytesPerS) => measure(await part.ours(stage), part.count, bytesPerS),
+  theirs: async (stage, bytesPerS) => measure(await part.theirs(stage), part.count, bytesPerS),
+});
+const PARTS = { cameras: filmed(FILMED.cameras), viewers: filmed(FILMED.viewers), meeting, delay };
+
 async function byTurns(part) {
-  const [cameras, turns] = [newStage(), { ours: [], theirs: [] }];
+  const [shared, turns] = [newStage(), { ours: [], theirs: [] }];
   try {
-    const bytesPerS = await sendFilms(cameras, part);
+    const prepared = await part.prepare(shared);
     for (const who of times(ROUNDS, (round) => (round % 2 ? ['theirs', 'ours'] : ['ours', 'theirs'])).flat()) {
-      const [stage, name] = [newStage(), who === 'ours' ? 'Weir' : PEER];
+      const [stage, name] = [newStage(), who === 'ours' ? 'Weir' : part.peer(peers)];
       try {
-        turns[who].push(await measure(await part[who](stage), part.count, bytesPerS));
+        turns[who].push(await part[who](stage, prepared));
       } catch (error) {
         const log = said('tail', '-n', '5', ...readdirSync(stage.folder).filter((one) => one.endsWith('.log')).map((one) => `${stage.folder}/${one}`));
         console.error(log);
@@ -179,16 +161,16 @@ async function byTurns(part) {
     }
     return turns;
   } finally {
-    await clear(cameras);
+    await clear(shared);
   }
 }
 
-function report({ name, unit, of, isMoreBetter }, turns) {
+function report(part, { name, unit, of, isMoreBetter }, turns) {
   const [ours, theirs] = [turns.ours, turns.theirs].map((all) => median(all.map(of)));
   const ratio = Number((isMoreBetter ? ours / theirs : theirs / ours).toFixed(2));
-  const figure = { name, value: digits(ours), unit, peer: PEER, peer_value: digits(theirs), ratio };
+  const figure = { name, value: digits(ours), unit, peer: part.peer(peers), peer_value: digits(theirs), ratio };
   console.log(JSON.stringify(figure));
-  const kept = { ...figure, at: new Date().toISOString().replace(/\.\d+/, ''), commit: COMMIT, conditions: CONDITIONS };
+  const kept = { ...figure, at: new Date().toISOString().replace(/\.\d+/, ''), commit: COMMIT, conditions: `${CONDITIONS}; ${part.conditions}` };
   appendFileSync(`${figures}/${name}.jsonl`, `${JSON.stringify(kept)}\n`);
 }
 
@@ -203,7 +185,8 @@ if (['tmpfs', 'ramfs'].includes(said('stat', '-f', '-c', '%T', root))) throw new
 mkdirSync(figures, { recursive: true });
 console.error(`conditions: commit ${COMMIT}; ${CONDITIONS}`);
 for (const part of only ? [PARTS[only]] : Object.values(PARTS)) {
-  await byTurns(part).then((turns) => part.figures.forEach((one) => report(one, turns)), ({ message }) => {
+  console.error(part.conditions);
+  await byTurns(part).then((turns) => part.figures.forEach((one) => report(part, one, turns)), ({ message }) => {
     for (const { name } of part.figures) console.log(JSON.stringify({ name, not_measured: message }));
   });
 }

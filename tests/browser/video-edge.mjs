@@ -29,14 +29,18 @@ async function stop(child) {
   if (child.kill()) await once(child, 'exit');
 }
 
-async function setUp(stage) {
+/** Makes the edge's keys. Returns the table by which the node dials it. */
+export function initEdge(stage) {
   const run = (program, args) => execFileSync(program, args, { cwd: stage.folder, stdio: 'pipe' });
   mkdirSync(`${stage.folder}/edge`);
   run('openssl', ('req -x509 -newkey rsa:2048 -nodes -keyout edge/key.pem -out edge/cert.pem '
     + '-days 90 -subj /CN=127.0.0.1 -addext subjectAltName=IP:127.0.0.1').split(' '));
   const { fingerprint } = JSON.parse(run(stage.weir, ['edge', 'init', '--url', EDGE, ...CONFIG, '-o', 'json']));
-  appendFileSync(`${stage.folder}/node.toml`, '[edge]\nallow = ["whip", "rtmp"]\n'
-    + `[[edge.dial]]\naddress = "127.0.0.1:${TUNNEL}"\nfingerprint = "${fingerprint}"\n`);
+  return `[[edge.dial]]\naddress = "127.0.0.1:${TUNNEL}"\nfingerprint = "${fingerprint}"\n`;
+}
+
+async function setUp(stage) {
+  appendFileSync(`${stage.folder}/node.toml`, `[edge]\nallow = ["whip", "rtmp"]\n${initEdge(stage)}`);
   appendFileSync(`${stage.folder}/keys.toml`, PUSHED.map(({ id }) => `["${id}"]\nkey = "${KEY}"\n`).join(''));
   await stop(stage.node);
   stage.node = stage.start('node', stage.weir, ['run', '-c', 'node.toml']);
@@ -44,7 +48,7 @@ async function setUp(stage) {
 }
 
 /** Guests are always told 127.0.0.1: where the edge listens elsewhere, its UDP port is closed. */
-async function startEdge(stage, udpHost) {
+export function spawnEdge(stage, udpHost = '127.0.0.1') {
   writeFileSync(`${stage.folder}/edge/edge.toml`, `url = "${EDGE}"
 tunnel = "127.0.0.1:${TUNNEL}"
 https = "127.0.0.1:${HTTPS}"
@@ -53,7 +57,11 @@ webrtc = { listen = "${udpHost}:${UDP}", addresses = ["127.0.0.1"] }
 node = [{ site = "HQ", fingerprint = "${status(stage).fingerprint}" }]
 port = [{ kind = "rtmp", listen = "127.0.0.1:${RTMP}", site = "HQ" }]
 `);
-  const edge = stage.start('edge', stage.weir, ['edge', 'run', ...CONFIG]);
+  return stage.start('edge', stage.weir, ['edge', 'run', ...CONFIG]);
+}
+
+async function startEdge(stage, udpHost) {
+  const edge = spawnEdge(stage, udpHost);
   await until('the edge serves', PATIENCE_S, async () => await answer(EDGE, 'GET', '/g/HQ/check') === 200);
   return edge;
 }
