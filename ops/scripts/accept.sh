@@ -24,9 +24,9 @@
 #   DEMO_BREAK=NAME     early-cut or send-again; must end in a failure
 # accept.sh video: RTSP, RTMP and WHIP sources of FFmpeg and mediamtx in Chromium and Firefox, also
 #   without UDP and without video; foreign viewers; broken streams; a killed worker; footage,
-#   exported and played; guests through an edge. Needs micromamba.
+#   exported and played; guests through an edge; a meeting at three sites. Needs micromamba and root.
 #   VIDEO_ONLY=PATTERN  chromium, firefox, udp-blocked, no-address, no-video, strangers, footage,
-#                       edge, field, talk
+#                       edge, field, talk, gb28181, onvif, meeting
 # accept.sh hotline: a hundred callers and eight agents at three sites, for ten minutes.
 # accept.sh pair: a site with two nodes, 200 calls, a page and conferences with another site;
 #   the node that serves is frozen, then killed.
@@ -133,7 +133,8 @@ if [[ $1 == video ]]; then
     install_video_peers
     cargo nextest run --workspace --locked --cargo-profile weir -E 'test(/^calls::cameras::/)'
     cargo build --locked --manifest-path tests/gb-device/Cargo.toml --target-dir target/gb-device
-    export FOREIGN_GB_DEVICE=$PWD/target/gb-device/debug/foreign-gb-device
+    build_as_tested --bin night
+    export FOREIGN_GB_DEVICE=$PWD/target/gb-device/debug/foreign-gb-device NIGHT=$PWD/target/weir/night
     exec node --experimental-websocket tests/browser/video.mjs "$WEIR_PROGRAMS/weir" \
         "$video_peers/bin" "$PWD/target/video"
 fi
