@@ -21,7 +21,9 @@ use crate::rules::meeting::{LinkState, Meeting};
 use crate::rules::notice::ParticipantPhase;
 use crate::rules::people::{Gathering, MeetingPerson, member};
 use crate::rules::rights::Standing;
-use crate::rules::scene::{Layout, ParticipantId, ParticipantSource, Sent, Subject, Viewer};
+use crate::rules::scene::{
+    Layout, ParticipantId, ParticipantSource, Picture, Sent, Subject, Viewer,
+};
 use crate::seating::party;
 use crate::state::{Meetings, lock};
 use crate::telling::Teller;
@@ -64,6 +66,7 @@ impl Meetings {
             self.drop_lapsed(room, view.as_ref(), &directory);
             self.follow_verdicts(room, view.as_ref());
             sources.extend(sources_of(room, &self.sites.own));
+            sources.extend(self.unknown_shown(&room.meeting));
             seated.push((room, view));
         }
         let mut known = lock(&self.sources);
@@ -75,6 +78,14 @@ impl Meetings {
             self.arrange(room, view.as_ref(), &directory);
         }
         !seated.is_empty()
+    }
+
+    /// A field link is told only to its own sites and their centres. Other sites know a unit that
+    /// is shown from the meeting's record alone.
+    fn unknown_shown(&self, meeting: &Meeting) -> Option<ParticipantSource> {
+        let Picture { source, site } = meeting.record.presentation.camera.clone()?;
+        let is_unknown = site != self.sites.own && self.lanes.camera(source.as_str()).is_none();
+        is_unknown.then_some(ParticipantSource { id: source, site, sent: Sent::Camera })
     }
 
     /// Ends a seat's pictures. Its line ends when it is dropped.

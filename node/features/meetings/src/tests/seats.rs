@@ -13,8 +13,9 @@ use crate::api::PATH;
 use crate::rules::notice::{
     GuestNote, ParticipantNote, ParticipantNotes, ParticipantPhase, SeatsNotice, SeatsReceipt,
 };
-use crate::rules::record::Ruling;
-use crate::rules::scene::ParticipantId;
+use crate::rules::record::{MeetingEvent, Ruling};
+use crate::rules::scene::{ParticipantId, Picture};
+use crate::state::lock;
 
 fn column(rows: &Value, key: &str) -> Value {
     rows.as_array().unwrap().iter().map(|row| row[key].clone()).collect()
@@ -219,4 +220,22 @@ fn another_sites_guests_wait_in_the_lobby_and_are_marked_while_it_is_cut_off() {
     assert_eq!(sites().record.verdicts[&pass].ruling, Ruling::Admitted);
     bench.rig.advance(Duration::from_secs(36));
     bench.rig.until("its seats are gone", || bench.shown()["people"][1]["has_picture"] == false);
+}
+
+#[test]
+fn a_field_unit_whose_link_is_not_known_here_is_fetched_from_its_site_while_it_is_shown() {
+    let bench = Bench::start();
+    let unit = Picture { source: "field-01".parse().unwrap(), site: "R3".parse().unwrap() };
+    let meeting = bench.rig.block_on(bench.meetings.current(ConferenceId(7))).unwrap();
+    let shown = MeetingEvent::Shown { stamp: wall(), camera: Some(unit.clone()) };
+    let change = meeting.to_all(shown, &["巡堤一组"], &bench.rig.core.directory());
+    bench.rig.block_on(bench.meetings.write(change)).unwrap();
+    let is_fetched = || {
+        lock(&bench.meetings.sources)
+            .iter()
+            .any(|one| one.id == unit.source && one.site == unit.site)
+    };
+    bench.rig.until("it is a source", is_fetched);
+    bench.order(json!({ "order": "show" }));
+    assert!(!is_fetched());
 }
