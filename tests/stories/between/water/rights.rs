@@ -83,6 +83,8 @@ async fn walk(browser: &Browser, routes: &[(Method, String)]) -> Result<Vec<Stri
 /// A viewer is refused all that writes, all recordings and the administration, and nothing else.
 async fn only_watches(viewer: &Browser, routes: &[(Method, String)]) -> Result<()> {
     const WATCHING: [&str; 2] = ["cameras", "viewers"];
+    /// These act on a camera, which is more than watching it.
+    const COMMANDS: [&str; 3] = ["/steering", "/presets", "/talk"];
     const WITHHELD: [&str; 9] = [
         "map/imports",
         "outlets",
@@ -101,7 +103,7 @@ async fn only_watches(viewer: &Browser, routes: &[(Method, String)]) -> Result<(
         let takes_away = TAKEN_AWAY.iter().any(|(area, end)| is_in(area) && path.ends_with(end));
         let is_closed = match *method == Method::GET {
             true => WITHHELD.iter().any(is_in) || takes_away,
-            false => !WATCHING.iter().any(is_in),
+            false => !WATCHING.iter().any(is_in) || COMMANDS.iter().any(|end| path.ends_with(end)),
         };
         let status = viewer.ask(method.clone(), path, String::new()).await?.status;
         let is_refused = status == StatusCode::FORBIDDEN;
