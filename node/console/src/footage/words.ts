@@ -50,13 +50,13 @@ export const w = translator({
   again: ['重试', 'Try again'],
   silent: ['节点没有应答；请检查网络后重试', 'The node does not answer; check the network and try again'],
   skipped: ['已跳过 {times}：{why}', 'Skipped {times}: {why}'],
-  converted: ['H.265 已转码，导出的是原画面', 'converted from H.265; an export has the original'],
+  converted: ['已转码，导出的是原画面', 'converted for this browser; an export has the original'],
   late: ['事后补传', 'delivered later'],
   still: ['静态图片', 'Still'],
   'still.far': ['录像在卫星链路另一端，调取后才能播放', 'the footage is behind a satellite; fetch it to play it'],
   'still.noConverter': [
-    '此浏览器不支持 H.265，节点转码已满；仍可导出',
-    'this browser lacks H.265 and the node converts no more; it can still be exported',
+    '此录像须转码才能播放，节点转码已满；仍可导出',
+    'it must be converted to play, and the node converts no more; it can still be exported',
   ],
   'still.noPlayer': [
     '此浏览器无法播放这段录像；请导出，或换用 Chrome、Edge',

@@ -37,7 +37,8 @@
     </div>
   </Card>
 {/if}
-{#each calls as { id: task, title, action } (task)}
+<!-- A card that was closed returns when another guest waits. -->
+{#each calls as { id: task, title, detail, action } (task + detail.zh)}
   <Card closable>
     <Icon name="camera" />
     <b data-testid="meeting-call">{title[prefs.lang]}</b>

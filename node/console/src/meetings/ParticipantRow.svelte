@@ -25,6 +25,10 @@
   const { conference } = $derived(desk);
   const isJoined = $derived(person.state === 'joined');
   const isUnreached = $derived(UNREACHED.includes(person.state));
+  /** A guest whose number is not known can come back only by the link. */
+  const isRedialled = $derived(
+    (isUnreached || ['left', 'removed'].includes(person.state)) && !who.startsWith('guest-'),
+  );
   const isPinned = $derived(meeting.pinned === who);
   /** `is_muted` also holds for somebody who has muted himself, which no host can undo. */
   const isMutedByHost = $derived(
@@ -72,7 +76,7 @@
           t(isMutedByHost ? 'conf.unmute' : 'conf.mute'), { order: 'mute', who, on: !isMutedByHost },
         )}
         {#if who !== session.who?.person}{@render key(t('conf.remove'), { order: 'remove', who })}{/if}
-      {:else if conference && (isUnreached || ['left', 'removed'].includes(person.state))}
+      {:else if conference && isRedialled}
         <button
           type="button" class="link" onclick={() => order(conference, 'redial', true, person)}
           data-act="redial"
