@@ -73,7 +73,9 @@ fn no_form_leaves_its_id_to_be_invented() {
     for (section, form) in FORMS.as_object().unwrap() {
         let id = &form["properties"][form["x-id"].as_str().unwrap()];
         let ways = ["x-made", "x-number", "x-ref", "x-speakers"];
-        assert!(ways.iter().any(|way| id.get(way).is_some()), "{section}");
+        // A GB/T 28181 device brings its own id.
+        let is_given = section == "gb_device";
+        assert_eq!(ways.iter().any(|way| id.get(way).is_some()), !is_given, "{section}");
     }
 }
 
