@@ -136,6 +136,8 @@ test('a browser that cannot send says why, and offers the telephone once if ther
     [{ microphone: DENIED, camera: DENIED }, {}, 'noDevices:telephone'],
     [{ microphone: DENIED, line: BLOCKED }, {}, 'soundBlocked:telephone,noMicrophone'],
     [{ hasWebRtc: false, line: BLOCKED }, { line: 'none' }, 'noWebRtc:telephone'],
+    [{ hasWebRtc: false, carrier: 'telephone' }, { people: [] }, 'silent:telephone,noWebRtc'],
+    [{ hasWebRtc: false, carrier: 'telephone' }, { people: BY_TELEPHONE }, 'onTelephone,noWebRtc'],
     [{}, { line: 'connecting' }, 'soundConnecting'],
     [{ isLocked: true }, {}, 'locked:unlock'],
     [{ carrier: 'telephone' }, { people: BY_TELEPHONE }, 'onTelephone:takeSound'],

@@ -74,12 +74,15 @@ const whyBlocked = ({ refusal }: SessionFacts): Words => (
 );
 
 function aboutDevices({ hasWebRtc, microphone, camera, isAsking, carrier }: SeatFacts): Notice[] {
+  if (!hasWebRtc) {
+    const action = carrier === 'telephone' ? undefined : 'telephone';
+    return [advised('noWebRtc', adviceFor('unsupported'), action)];
+  }
   const unseen = camera.obstacle ? [advised('noCamera', adviceFor(camera.obstacle))] : [];
   if (carrier === 'telephone') {
     const { obstacle } = microphone;
     return obstacle ? [advised('keptOnTelephone', adviceFor(obstacle)), ...unseen] : unseen;
   }
-  if (!hasWebRtc) return [advised('noWebRtc', adviceFor('unsupported'), 'telephone')];
   if (microphone.obstacle && microphone.obstacle === camera.obstacle) {
     return [advised('noDevices', adviceFor(microphone.obstacle), 'telephone')];
   }
