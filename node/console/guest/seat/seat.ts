@@ -21,6 +21,8 @@ const LOOK_INTERVAL_MS = 500;
 const CALLING_DELAY_MS = 4_000;
 const CALL_FAILURE_DELAY_MS = 15_000;
 const UNSENT_DELAY_MS = 12_000;
+/** A telephone that is in the meeting only for a moment must not take the sound for good. */
+const YIELD_DELAY_MS = 3_000;
 
 export interface SeatOptions {
   /** `/api/v1/meetings/{id}` or `/g/{site}/meet`. */
@@ -52,6 +54,7 @@ export class Seat {
   private readonly screenLock = new ScreenLock();
   private timer: number | null = null;
   private carrier: Carrier = 'claiming';
+  private yieldAtMs = Infinity;
   private isMicrophoneOn = true;
   private isHeld = false;
   private tiles = SLOTS;
@@ -203,12 +206,17 @@ export class Seat {
     const { microphone } = this.devices;
     const usable = hasWebRtc() ? microphone.facts.state : 'unusable';
     const before = this.carrier;
-    this.carrier = carrierAfter(before, state, usable);
+    const [next, nowMs] = [carrierAfter(before, state, usable), performance.now()];
+    this.yieldAtMs =
+      next === 'telephone' ? Math.min(this.yieldAtMs, nowMs + YIELD_DELAY_MS) : Infinity;
+    if (next !== 'telephone' || state.line === 'replaced' || nowMs >= this.yieldAtMs) {
+      this.carrier = next;
+    }
     // Only a claim that has failed leaves the microphone's fault to be told.
     if (before === 'browser' && this.carrier === 'telephone') microphone.want(false);
     if (this.carrier === 'telephone') microphone.isWanted = false;
     if (microphone.track) microphone.track.enabled = this.isMicrophoneOn && !this.isHeld;
-    const isWanted = hasWebRtc() && wantsLine(this.carrier, state, usable);
+    const isWanted = hasWebRtc() && wantsLine(next, state, usable);
     this.line.follow(isWanted, microphone.track, this.isHeld);
   }
 
