@@ -128,6 +128,7 @@ impl Lanes {
             state: watch.state(),
             last: watch.codec().zip(watch.age_ms()),
             is_reachable: picture.site == self.sites.own || self.sites.reaches(&picture.site),
+            is_far: self.dish_of(&picture.site).is_some(),
             is_left_to_stills: self.video.is_left_to_stills(&picture.source),
         }
     }

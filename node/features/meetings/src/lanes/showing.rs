@@ -15,6 +15,8 @@ pub(super) struct StreamReport {
     pub(super) last: Option<(UnitCodec, u64)>,
     /// The node of its site lives.
     pub(super) is_reachable: bool,
+    /// Its way crosses a dish.
+    pub(super) is_far: bool,
     /// It needs a conversion for which this node has no room.
     pub(super) is_left_to_stills: bool,
 }
@@ -29,6 +31,10 @@ impl StreamReport {
             (_, WatchState::Still { .. }) => still,
             (_, WatchState::NoRoom) => (Showing::Sound, Some(Reduction::Satellite)),
             _ if !self.is_reachable => (Showing::Sound, Some(Reduction::CutOff)),
+            // Stills are tried on the thinnest way, and may never get through.
+            (_, WatchState::Lost { .. }) if self.is_far => {
+                (Showing::Sound, Some(Reduction::Satellite))
+            }
             // The slot is made ready, so that it shows the first frame.
             (_, WatchState::Connecting) => (Showing::Moving, Some(Reduction::Waiting)),
             _ => (Showing::Sound, Some(Reduction::Waiting)),
@@ -52,7 +58,8 @@ mod tests {
     #[test]
     fn a_tile_tells_each_step_over_a_satellite_as_soon_as_it_is_seen() {
         let says = |state, last, is_reachable| {
-            let report = StreamReport { state, last, is_reachable, is_left_to_stills: false };
+            let report =
+                StreamReport { state, last, is_reachable, is_far: true, is_left_to_stills: false };
             format!("{:?}", report.showing())
         };
         let (still, lost) =
@@ -62,7 +69,8 @@ mod tests {
         assert_eq!(says(still.clone(), Some((Jpeg, 7_000)), true), "(Still, Some(Satellite))");
         assert_eq!(says(still, Some((Vp8, 100)), true), "(Moving, None)");
         assert_eq!(says(WatchState::NoRoom, Some((Vp8, 4_000)), true), "(Sound, Some(Satellite))");
-        assert_eq!(says(lost.clone(), Some((Vp8, 9_000)), true), "(Sound, Some(Waiting))");
+        assert_eq!(says(lost.clone(), Some((Vp8, 9_000)), true), "(Sound, Some(Satellite))");
+        assert_eq!(says(WatchState::NoSuchCamera, None, true), "(Sound, Some(Waiting))");
         assert_eq!(says(lost, Some((Vp8, 9_000)), false), "(Sound, Some(CutOff))");
     }
 }
