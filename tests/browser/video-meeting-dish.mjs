@@ -18,7 +18,7 @@ const SETTLE_MS = 4_000;
 /** A lost packet is sent again after a round trip and its time-out, with or without a meeting. */
 const LATER_MAX_MS = 1_500;
 const STILLS_KBPS = 64;
-const SOUND_ALONE_KBPS = 24;
+const SOUND_ALONE_KBPS = 36;
 
 /** The longest time without the tone, by a telephone's own ledger. */
 function longestGapMs(listener, { hz }, sinceMs) {

@@ -18,6 +18,7 @@ const LAPTOP = { viewport: { width: 1280, height: 720 }, deviceScaleFactor: 0.5 
 
 /** Runs before the page. Chromium sends two layers only of a picture of 480x270 or more. */
 function furnish({ colour, hz, screenColour, isLayered }) {
+  if (location.href === 'about:blank') return;
   window.specks = 40;
   const film = (rgb) => {
     const scale = isLayered ? 1 : 0.5;
@@ -181,7 +182,7 @@ export class Seat {
       const tile = all.find((one) => (
         one.how === how && isColour(one.colour, colour) && (!isLarge || one.large === 'true')
       ));
-      must(tile, JSON.stringify(all.map(({ testid, isLit, speaking, ...rest }) => rest)));
+      must(tile, JSON.stringify(all.map(({ testid, isLit, ...rest }) => rest)));
       return (how === 'still' || lit.add(tile.isLit).size === 2) && tile;
     });
   }

@@ -177,6 +177,9 @@ async function hostChooses(cast) {
 
 async function cannotSend(cast) {
   const { sites: { hq, leaderDesk, damDesk }, url, host, leader } = cast;
+  // A browser that is merely lost would have his telephone rung.
+  for (const _ of [1, 2]) await leader.press('meet-leave');
+  await leader.says('left');
   await leader.page.close();
   const webView = await Seat.open(hq, 'webview', { screen: MOBILE, hasWebRtc: false });
   cast.webView = webView;
@@ -238,7 +241,8 @@ async function isOnRecord({ sites: { hq, damDesk }, id, host, leader, expert, of
     const { site } = seat;
     const own = footage.filter((one) => one.site === site.place.id && one.kind === 'person');
     const shows = async ({ source, began_ms: fromMs }) => {
-      const path = `footage/${source}/export?from_ms=${fromMs}&until_ms=${fromMs + 15_000}`;
+      const span = `site=${site.place.id}&from_ms=${fromMs}&until_ms=${fromMs + 15_000}`;
+      const path = `footage/${source}/export?${span}`;
       writeFileSync(`${site.folder}/${source}.mp4`, await api(site, path));
       return decodes(site, ['-i', `${source}.mp4`], seat);
     };
