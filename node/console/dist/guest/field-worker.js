@@ -1,4 +1,4 @@
-const FILES = ["assets/check-riorvpo4.js","assets/field-ko85x5ab.js","assets/field-np0mrjdb.css","assets/site-idd2tzs3.css","assets/site-pdsup4lf.js"];
+const FILES = ["assets/check-k13n6kvi.js","assets/field-ggozxc6c.js","assets/field-np0mrjdb.css","assets/meet-een9oh9a.js","assets/meet-osrpabbn.css","assets/screen-d1ayv7u1.js","assets/site-idd2tzs3.css","assets/site-itiual2e.js"];
 // The service worker by which the page opens without coverage. The build puts `FILES` before this:
 // the page's scripts and styles, whose names change with their content. No token comes by here.
 
