@@ -150,7 +150,7 @@ impl Directory {
                         "站点 {site} 有 {there} 台摄像机，一个步骤最多调看 {most} 台",
                         "site {site} has {there} cameras; one step pulls {most} at most",
                         "在预案中写出要看的摄像机，或为其余的设置 named_only（预案写明时才调看）",
-                        "name the cameras that matter in the plan, or set named_only for the others",
+                        "name those that matter in the plan, or set named_only for the others",
                     );
                     found.add(path, fault);
                 }
