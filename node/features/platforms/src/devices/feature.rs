@@ -34,15 +34,20 @@ pub struct DeviceMetrics {
 impl Metrics for DeviceMetrics {
     fn report(&self, scrape: &mut Scrape) {
         let help = "The site's GB/T 28181 devices: online, offline or never_seen.";
-        scrape.gauge_by("weir_gb_devices", help, "state", &self.devices);
-        scrape.gauge("weir_gb_channels", "Channels in their catalogues.", self.channels);
-        scrape.gauge("weir_gb_streams", "Streams that are asked of them.", self.streams);
+        scrape.gauge_by("weir_gb28181_devices", help, "state", &self.devices);
+        scrape.gauge("weir_gb28181_channels", "Channels in their catalogues.", self.channels);
+        scrape.gauge("weir_gb28181_streams", "Streams that are asked of them.", self.streams);
         let help = "Refused registrations: not_listed, no_password or wrong_password.";
-        scrape.counter_by("weir_gb_registrations_refused_total", help, "reason", &self.refusals);
+        scrape.counter_by(
+            "weir_gb28181_registrations_refused_total",
+            help,
+            "reason",
+            &self.refusals,
+        );
         let help = "Alarms that devices sent: raised, repeated, not_adopted or dropped.";
-        scrape.counter_by("weir_gb_alarms_total", help, "outcome", &self.alarms);
+        scrape.counter_by("weir_gb28181_alarms_total", help, "outcome", &self.alarms);
         let help = "Messages of devices whose XML was unreadable.";
-        scrape.counter("weir_gb_unreadable_total", help, self.unreadable);
+        scrape.counter("weir_gb28181_unreadable_total", help, self.unreadable);
     }
 }
 

@@ -26,10 +26,14 @@ pub struct UpperMetrics {
 impl Metrics for UpperMetrics {
     fn report(&self, scrape: &mut Scrape) {
         let help = "Upper platforms at which this node is to register.";
-        scrape.gauge("weir_gb_uppers", help, self.listed);
+        scrape.gauge("weir_gb28181_uppers", help, self.listed);
         let help = "Upper platforms at which it is registered.";
-        scrape.gauge("weir_gb_uppers_registered", help, self.registered);
-        scrape.gauge("weir_gb_upper_streams", "Pictures sent to upper platforms.", self.streams);
+        scrape.gauge("weir_gb28181_uppers_registered", help, self.registered);
+        scrape.gauge(
+            "weir_gb28181_upper_streams",
+            "Pictures sent to upper platforms.",
+            self.streams,
+        );
     }
 }
 
