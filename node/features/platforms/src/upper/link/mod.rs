@@ -253,7 +253,7 @@ impl UpperLink {
 
     fn receive(&mut self, received: &ReceivedRequest) {
         let (request, from) = (RequestId(received.id.0), received.peer.address.ip());
-        let message = || Manscdp::read(&received.body).map(Box::new).map_err(|why| Text::of(why));
+        let message = || Manscdp::read(&received.body).map(Box::new).map_err(Text::of);
         let input = match received.method.as_str() {
             "MESSAGE" => message().map(|message| CascadeInput::Message {
                 request,
