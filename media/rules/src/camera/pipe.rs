@@ -111,6 +111,13 @@ impl PipeHead {
 
     /// The whole frame.
     pub fn with(self, body: &[u8]) -> Vec<u8> {
+        let mut frame = Vec::with_capacity(PIPE_HEAD_BYTES + body.len());
+        self.append_with(body, &mut frame);
+        frame
+    }
+
+    /// Puts the whole frame behind others.
+    pub fn append_with(self, body: &[u8], frames: &mut Vec<u8>) {
         let (code, flags) = match self.kind {
             PipeKind::Unit { kind, codec, is_reordered } => {
                 (unit_code(kind, codec), u8::from(is_reordered))
@@ -119,13 +126,11 @@ impl PipeHead {
             PipeKind::Message => (MESSAGE, 0),
             PipeKind::Ping => (PING, 0),
         };
-        let mut frame = Vec::with_capacity(PIPE_HEAD_BYTES + body.len());
-        frame.extend([b'W', b'c', 2, code, flags, 0, 0, 0]);
-        frame.extend((body.len() as u32).to_be_bytes());
-        frame.extend(self.id.to_be_bytes());
-        frame.extend(self.at_ns.to_be_bytes());
-        frame.extend_from_slice(body);
-        frame
+        frames.extend([b'W', b'c', 2, code, flags, 0, 0, 0]);
+        frames.extend((body.len() as u32).to_be_bytes());
+        frames.extend(self.id.to_be_bytes());
+        frames.extend(self.at_ns.to_be_bytes());
+        frames.extend_from_slice(body);
     }
 
     /// With the length of its body.

@@ -83,6 +83,10 @@ impl Splitter {
             [b'$', ..] => None,
             _ => message(rest)?,
         };
+        if found.is_none() && self.at > 0 {
+            // Hundreds of cameras would each keep room for the longest read.
+            self.bytes = self.bytes.split_off(std::mem::take(&mut self.at).min(self.bytes.len()));
+        }
         Ok(found.map(|(item, length)| {
             self.at += length;
             (self.met, self.rubbish) = (true, 0);

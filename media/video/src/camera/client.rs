@@ -6,7 +6,6 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -15,6 +14,7 @@ use weir_media_rules::rtsp::{self, Login, RtspClient, RtspFailure, RtspOutput};
 
 use super::config::RtspAddress;
 use super::login_attempts::{LoginAttempt, LoginBlocked};
+use super::socket::CameraSocket;
 use super::source::Source;
 use super::sources::Sources;
 use super::state::CameraState;
@@ -32,7 +32,8 @@ const TEARDOWN_TIMEOUT: Duration = Duration::from_millis(300);
 const REFUSED_DELAY: Duration = Duration::from_secs(1);
 /// Before it is checked again whether a password may be sent.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-const BUFFER_BYTES: usize = 64 << 10;
+/// A camera whose clock stands for so long is timed by when its packets are read.
+const CLOCK_STANDSTILL_DURATION: Duration = Duration::from_secs(1);
 
 /// How a connection ended.
 enum ConnectionEnd {
@@ -127,11 +128,13 @@ impl CameraClient {
         let client = if wants_sound { client } else { client.without_sound() };
         let now = Instant::now();
         Ok(Connection {
-            stream,
+            socket: CameraSocket::new(stream, random[0]),
             client,
             began: now,
             last_received: now,
             flows: false,
+            ticks: None,
+            clock_moved: None,
             session: None,
             attempt,
         })
@@ -178,7 +181,8 @@ async fn connect(url: &str) -> StepResult<TcpStream> {
 
 /// What is next.
 enum NextEvent {
-    Read(io::Result<usize>),
+    /// With what the client has made of it.
+    Read(io::Result<Result<(), RtspFailure>>),
     Silent,
     Due,
     Key,
@@ -188,32 +192,28 @@ enum NextEvent {
 
 /// One connection.
 struct Connection {
-    stream: TcpStream,
+    socket: CameraSocket,
     client: RtspClient,
     began: Instant,
     /// When an answer came last, or a packet.
     last_received: Instant,
     /// Packets come.
     flows: bool,
+    /// The RTP time of the last picture, and when that last changed.
+    ticks: Option<[u8; 4]>,
+    clock_moved: Option<Instant>,
     session: Option<UnpackSession>,
     attempt: Option<LoginAttempt>,
 }
 
 impl Connection {
     async fn run(&mut self, camera: &CameraClient) -> ConnectionEnd {
-        let mut buffer = vec![0; BUFFER_BYTES];
         loop {
             if let Err(ended) = self.carry_out(camera).await {
                 return ended;
             }
-            let taken = match self.next(&mut buffer, camera).await {
-                NextEvent::Read(Ok(0)) => Err(self.client.closed()),
-                NextEvent::Read(Ok(length)) => {
-                    if !self.client.plays() {
-                        self.last_received = Instant::now();
-                    }
-                    self.client.take(self.now_ms(), buffer.get(..length).unwrap_or_default())
-                }
+            let taken = match self.next(camera).await {
+                NextEvent::Read(Ok(taken)) => taken,
                 NextEvent::Read(Err(error)) => return unreachable(&error),
                 NextEvent::Unpacked((state, why)) => return ConnectionEnd::Failed(state, why),
                 NextEvent::Silent if !self.client.plays() => {
@@ -224,7 +224,7 @@ impl Connection {
                 }
                 NextEvent::Silent => return unreachable(&"nothing came"),
                 NextEvent::Due => {
-                    self.client.tick(self.now_ms());
+                    self.client.tick(elapsed_ms(self.began));
                     Ok(())
                 }
                 NextEvent::Key => {
@@ -234,7 +234,7 @@ impl Connection {
                 NextEvent::Stop => {
                     let farewell = self.client.farewell().unwrap_or_default();
                     // It may have gone first.
-                    let _ = timeout(TEARDOWN_TIMEOUT, self.stream.write_all(&farewell)).await;
+                    let _ = timeout(TEARDOWN_TIMEOUT, self.socket.write_all(&farewell)).await;
                     return ConnectionEnd::Stopped;
                 }
             };
@@ -250,33 +250,53 @@ impl Connection {
         }
     }
 
-    fn now_ms(&self) -> u64 {
-        u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
-    }
-
-    async fn next(&mut self, buffer: &mut [u8], camera: &CameraClient) -> NextEvent {
+    async fn next(&mut self, camera: &CameraClient) -> NextEvent {
         let limit = match self.flows {
             _ if !self.client.plays() => ANSWER_TIMEOUT,
             true => camera.silent,
             false => FIRST_PACKET_TIMEOUT,
         };
         let due = self.client.due_ms().map(|ms| self.began + Duration::from_millis(ms));
+        let (began, deadline) = (self.began, self.last_received + limit);
+        let has_clock = self.clock_moved.is_some_and(|at| at.elapsed() < CLOCK_STANDSTILL_DURATION);
+        let take = |bytes: &[u8]| {
+            if bytes.is_empty() {
+                return Err(self.client.closed());
+            }
+            if !self.client.plays() {
+                self.last_received = Instant::now();
+            }
+            self.client.take(elapsed_ms(began), bytes)
+        };
+        let read = self.socket.read(has_clock && !camera.source.is_viewed(), take);
         tokio::select! {
-            read = timeout_at(self.last_received + limit, self.stream.read(buffer)) => {
+            read = timeout_at(deadline, read) => {
                 read.map_or(NextEvent::Silent, NextEvent::Read)
             }
-            () = sleep_until(due.unwrap_or(self.began)), if due.is_some() => NextEvent::Due,
+            () = sleep_until(due.unwrap_or(began)), if due.is_some() => NextEvent::Due,
             fault = UnpackSession::ended(self.session.as_ref()) => NextEvent::Unpacked(fault),
             () = camera.source.key.notified() => NextEvent::Key,
             () = camera.stop.cancelled() => NextEvent::Stop,
         }
     }
 
+    fn note_picture(&mut self, now: Instant, packet: &[u8], camera: &CameraClient) {
+        if !self.flows {
+            camera.note_reached();
+        }
+        (self.last_received, self.flows) = (now, true);
+        let ticks = packet.get(4..).and_then(<[u8]>::first_chunk).copied();
+        if std::mem::replace(&mut self.ticks, ticks).is_some_and(|last| Some(last) != ticks) {
+            self.clock_moved = Some(now);
+        }
+    }
+
     async fn carry_out(&mut self, camera: &CameraClient) -> StepResult<()> {
+        let now = Instant::now();
         while let Some(output) = self.client.poll() {
             match output {
                 RtspOutput::Send(bytes) => {
-                    match timeout(ACCEPT_TIMEOUT, self.stream.write_all(&bytes)).await {
+                    match timeout(ACCEPT_TIMEOUT, self.socket.write_all(&bytes)).await {
                         Ok(Ok(())) => {}
                         Ok(Err(error)) => return Err(unreachable(&error)),
                         Err(_) => return Err(unreachable(&"it takes nothing")),
@@ -292,10 +312,7 @@ impl Connection {
                 RtspOutput::Packet(track, packet) => {
                     // Sound alone does not keep a camera from being lost.
                     if track == 0 {
-                        if !self.flows {
-                            camera.note_reached();
-                        }
-                        (self.last_received, self.flows) = (Instant::now(), true);
+                        self.note_picture(now, &packet, camera);
                     }
                     // The camera has accepted the login.
                     if let Some(attempt) = self.attempt.take() {
@@ -307,6 +324,10 @@ impl Connection {
         }
         Ok(())
     }
+}
+
+fn elapsed_ms(began: Instant) -> u64 {
+    u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX)
 }
 
 fn unreachable(why: &impl ToString) -> ConnectionEnd {

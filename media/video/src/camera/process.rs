@@ -2,18 +2,20 @@
 //! it. One that stops answering or sends anything but frames is killed. A slow one is not: those
 //! who feed it look at what waits for it, and hold back.
 
+use std::collections::VecDeque;
 use std::ffi::OsString;
 use std::io;
 use std::path::PathBuf;
 use std::process::Stdio;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use serde::Serialize;
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, BufWriter};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{ChildStderr, ChildStdin, ChildStdout, Command};
 use tokio::sync::{Notify, mpsc};
+use tokio::task::yield_now;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
@@ -88,20 +90,55 @@ pub(super) type WorkerFrame = (PipeHead, Vec<u8>);
 
 #[derive(Debug, Default)]
 struct WorkerBacklog {
+    /// Frames end to end, in chunks that are each written at once.
+    chunks: Mutex<VecDeque<Vec<u8>>>,
     bytes: AtomicUsize,
+    filled: Notify,
     overflowed: Notify,
 }
 
-/// The way to a worker. It is bounded by [`WAITING_BYTES_MAX`], and never waits.
-#[derive(Debug, Clone)]
+impl WorkerBacklog {
+    fn chunks(&self) -> MutexGuard<'_, VecDeque<Vec<u8>>> {
+        self.chunks.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// It may be cancelled and called again.
+    async fn next_chunk(&self) -> Vec<u8> {
+        loop {
+            let chunk = self.chunks().pop_front();
+            if let Some(chunk) = chunk {
+                self.bytes.fetch_sub(chunk.len(), Ordering::Relaxed);
+                return chunk;
+            }
+            self.filled.notified().await;
+            // Other sources that are ready add theirs, and the worker wakes once for all.
+            yield_now().await;
+        }
+    }
+}
+
+/// The way to a worker. It is bounded by [`WAITING_BYTES_MAX`], and never waits. That the worker
+/// has ended is learnt from its output.
+#[derive(Debug, Clone, Default)]
 pub(super) struct WorkerInput {
-    frames: mpsc::UnboundedSender<Vec<u8>>,
     backlog: Arc<WorkerBacklog>,
 }
 
 impl WorkerInput {
     pub(super) fn send(&self, head: PipeHead, body: &[u8]) {
-        self.write(head.with(body));
+        let length = PIPE_HEAD_BYTES + body.len();
+        if self.backlog.bytes.fetch_add(length, Ordering::Relaxed) > WAITING_BYTES_MAX {
+            return self.backlog.overflowed.notify_one();
+        }
+        let mut chunks = self.backlog.chunks();
+        if let Some(last) = chunks.back_mut().filter(|last| last.capacity() - last.len() >= length)
+        {
+            return head.append_with(body, last);
+        }
+        let mut chunk = Vec::with_capacity(length.max(PIPE_BUFFER_BYTES));
+        head.append_with(body, &mut chunk);
+        chunks.push_back(chunk);
+        self.backlog.filled.notify_one();
     }
 
     pub(super) fn tell(&self, id: u32, at_ns: u64, message: &impl Serialize) {
@@ -112,14 +149,6 @@ impl WorkerInput {
 
     pub(super) fn waiting_bytes(&self) -> usize {
         self.backlog.bytes.load(Ordering::Relaxed)
-    }
-
-    fn write(&self, bytes: Vec<u8>) {
-        if self.backlog.bytes.fetch_add(bytes.len(), Ordering::Relaxed) > WAITING_BYTES_MAX {
-            return self.backlog.overflowed.notify_one();
-        }
-        // That it has ended is learnt from its output.
-        let _ = self.frames.send(bytes);
     }
 }
 
@@ -144,15 +173,14 @@ impl Worker {
         let (Some(stdin), Some(stdout), Some(stderr)) = pipes else {
             return Err(io::Error::other("no pipes"));
         };
-        let (into, queue) = mpsc::unbounded_channel();
-        let input = WorkerInput { frames: into, backlog: Arc::default() };
+        let input = WorkerInput::default();
         let (out, frames) = mpsc::channel(FRAMES_WAITING_MAX);
         let (pid, stop, backlog) = (child.id(), stop.child_token(), input.backlog.clone());
         let (stopped, answers_within) = (stop.clone(), program.answers_within);
         tasks.spawn(log(stderr, stop.clone()));
         tasks.spawn(async move {
             let error = tokio::select! {
-                Err(error) = write(stdin, opening, queue, &backlog) => error.into(),
+                Err(error) = write(stdin, opening, &backlog) => error.into(),
                 Err(error) = read(stdout, &out, answers_within) => error,
                 () = backlog.overflowed.notified() => WorkerError::Behind,
                 () = stopped.cancelled() => WorkerError::Stopped,
@@ -177,29 +205,18 @@ pub(super) fn printable(words: &str) -> String {
 }
 
 /// It needs no time-out of its own: a worker that does not read answers no ping.
-async fn write(
-    stdin: ChildStdin,
-    opening: &[u8],
-    mut queue: mpsc::UnboundedReceiver<Vec<u8>>,
-    backlog: &WorkerBacklog,
-) -> io::Result<()> {
-    let mut stdin = BufWriter::with_capacity(PIPE_BUFFER_BYTES, stdin);
+async fn write(mut stdin: ChildStdin, opening: &[u8], backlog: &WorkerBacklog) -> io::Result<()> {
     stdin.write_all(opening).await?;
     let mut pings = interval(PING_INTERVAL);
     pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    while let Some(bytes) = tokio::select! {
-        biased;
-        _ = pings.tick() => Some(PipeHead::PING.with(&[])),
-        bytes = queue.recv() => bytes.inspect(|bytes| {
-            backlog.bytes.fetch_sub(bytes.len(), Ordering::Relaxed);
-        }),
-    } {
+    loop {
+        let bytes = tokio::select! {
+            biased;
+            _ = pings.tick() => PipeHead::PING.with(&[]),
+            chunk = backlog.next_chunk() => chunk,
+        };
         stdin.write_all(&bytes).await?;
-        if queue.is_empty() {
-            stdin.flush().await?;
-        }
     }
-    Ok(())
 }
 
 async fn read(
@@ -213,8 +230,14 @@ async fn read(
             let mut head = [0; PIPE_HEAD_BYTES];
             stdout.read_exact(&mut head).await?;
             let (head, length) = PipeHead::parse(&head)?;
-            let mut body = vec![0; length];
-            stdout.read_exact(&mut body).await.map(|_| (head, body))
+            let (mut body, mut rest) =
+                (Vec::with_capacity(length), (&mut stdout).take(length as u64));
+            while body.len() < length {
+                if rest.read_buf(&mut body).await? == 0 {
+                    return Err(io::Error::from(io::ErrorKind::UnexpectedEof));
+                }
+            }
+            Ok((head, body))
         };
         let frame = timeout(answers_within, frame).await.map_err(|_| WorkerError::Silent)??;
         if frame.0.kind != PipeKind::Ping && out.send(Ok(frame)).await.is_err() {

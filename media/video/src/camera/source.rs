@@ -46,6 +46,11 @@ impl Source {
         self.status.borrow().state
     }
 
+    /// Each view follows the status for as long as it lives, and a tap does not.
+    pub(super) fn is_viewed(&self) -> bool {
+        self.status.receiver_count() > 0
+    }
+
     pub(super) fn show(&self, state: CameraState, why: String) {
         if state != CameraState::Playing {
             self.stage.cut();

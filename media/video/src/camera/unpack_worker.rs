@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{self, BufReader, BufWriter, Write};
+use std::io::{self, BufReader, Write};
 use std::os::fd::AsFd;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -18,14 +18,14 @@ const BUFFER_BYTES: usize = 256 << 10;
 /// When a pipe breaks, or the node sends what cannot be read.
 pub fn serve_unpacking() -> io::Result<()> {
     // The standard output would write at every byte that looks like the end of a line.
-    let output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
-    let mut output = BufWriter::with_capacity(BUFFER_BYTES, output);
+    let mut output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
+    let mut frames = Vec::with_capacity(BUFFER_BYTES);
     let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin().lock());
     weir_confine::confine(&[], &[]);
     let mut sources: BTreeMap<u32, SourceUnpacker> = BTreeMap::new();
     while let Some((head, body)) = PipeHead::read(&mut input)? {
         match head.kind {
-            PipeKind::Ping => output.write_all(&head.with(&[]))?,
+            PipeKind::Ping => head.append_with(&[], &mut frames),
             PipeKind::Message => match serde_json::from_slice(&body)? {
                 UnpackOrder::Open(format) => {
                     drop(sources.insert(head.id, SourceUnpacker::new(&format)))
@@ -41,25 +41,27 @@ pub fn serve_unpacking() -> io::Result<()> {
                 let taken =
                     catch_unwind(AssertUnwindSafe(|| source.take(head.at_ns, track, &body)));
                 for one in taken.unwrap_or_else(|_| vec![Unpacked::Report(UnpackReport::Damaged)]) {
-                    output.write_all(&frame(head.id, one)?)?;
+                    append(head.id, one, &mut frames)?;
                 }
             }
             PipeKind::Unit { .. } => {}
         }
-        if input.buffer().is_empty() || head.kind == PipeKind::Ping {
-            output.flush()?;
+        if input.buffer().is_empty() || head.kind == PipeKind::Ping || frames.len() >= BUFFER_BYTES
+        {
+            output.write_all(&frames)?;
+            frames.clear();
         }
     }
     Ok(())
 }
 
-fn frame(id: u32, unpacked: Unpacked) -> io::Result<Vec<u8>> {
-    Ok(match unpacked {
+fn append(id: u32, unpacked: Unpacked, frames: &mut Vec<u8>) -> io::Result<()> {
+    let (kind, at_ns, body) = match unpacked {
         Unpacked::Unit(SourceUnit { kind, codec, at_ns, is_reordered, bytes }) => {
-            PipeHead { kind: PipeKind::Unit { kind, codec, is_reordered }, id, at_ns }.with(&bytes)
+            (PipeKind::Unit { kind, codec, is_reordered }, at_ns, bytes)
         }
-        Unpacked::Report(report) => {
-            PipeHead { kind: PipeKind::Message, id, at_ns: 0 }.with(&serde_json::to_vec(&report)?)
-        }
-    })
+        Unpacked::Report(report) => (PipeKind::Message, 0, serde_json::to_vec(&report)?),
+    };
+    PipeHead { kind, id, at_ns }.append_with(&body, frames);
+    Ok(())
 }

@@ -5,6 +5,7 @@
 mod away;
 mod invited;
 mod picture;
+mod recorded;
 mod rungs;
 mod sources;
 pub(crate) mod vp8;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use weir_consensus::blob::{BlobStore, BlobWriter};
@@ -18,7 +18,7 @@ use weir_core::host::storage::{disk_room, sync_files};
 use weir_core::wakeup::next_tick;
 use weir_media_rules::video::UnitKind;
 use weir_model::id::{CameraId, WallMs};
-use weir_video::camera::CameraAddress;
+use weir_video::camera::{CameraAddress, UNWATCHED_READ_INTERVAL};
 
 use super::Footage;
 use super::input::{FootageInput, TapInput, now_ms};
@@ -28,7 +28,12 @@ use crate::rules::part::{FootageGap, FootagePart, GapMark, PartSummary};
 use crate::rules::recorder::{Demand, Recorder, RecorderClock, RecorderStep};
 use crate::rules::retention::has_room;
 
-const WRITE_INTERVAL: Duration = Duration::from_millis(500);
+/// The most that a frame waits for its sync to begin.
+const SYNC_DELAY_MAX: Duration = Duration::from_secs(1);
+/// Each second write is synced, and a frame may have waited to be read before that.
+const WRITE_INTERVAL: Duration = Duration::from_millis(
+    SYNC_DELAY_MAX.saturating_sub(UNWATCHED_READ_INTERVAL).as_millis() as u64 / 2,
+);
 /// After a failure the disk is left alone so long.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
 /// It counts as failed for longer than that, so that the alarm does not come and go.
@@ -57,12 +62,17 @@ pub(super) struct WriterOrders {
 pub(super) struct DiskHealth {
     failed_at: Option<Instant>,
     busy_since: Option<Instant>,
+    syncing_since: Option<Instant>,
 }
 
 impl DiskHealth {
     pub(super) fn is_bad(&self) -> bool {
         self.failed_at.is_some_and(|at| at.elapsed() < FAILURE_DURATION)
-            || self.busy_since.is_some_and(|since| since.elapsed() > HANG_TIMEOUT)
+            || self
+                .busy_since
+                .iter()
+                .chain(&self.syncing_since)
+                .any(|at| at.elapsed() > HANG_TIMEOUT)
     }
 
     fn fail(&mut self, error: &io::Error) {
@@ -171,7 +181,10 @@ struct FootageWriter {
     sources: BTreeMap<CameraId, RecordedSource>,
     unsynced: UnsyncedFiles,
     offset_ms: Option<i64>,
-    syncs_now: bool,
+    /// Rounds of writing since the last sync began.
+    rounds: u32,
+    /// Writing goes on beside it, so a slow disk does not keep frames in this process.
+    syncing: Option<JoinHandle<()>>,
     outage: OutageFile,
 }
 
@@ -237,17 +250,33 @@ impl FootageWriter {
             }
         }
         self.sources.retain(|_, source| !matches!(source.demand, Demand::Stop(_)));
-        self.syncs_now = !self.syncs_now;
-        if self.syncs_now || self.sources.is_empty() {
-            self.sync();
+        self.rounds = self.rounds.saturating_add(1);
+        if self.rounds % 2 == 1 || self.sources.is_empty() {
+            self.report();
         }
     }
 
-    fn sync(&mut self) {
+    fn begin_sync(&mut self) {
         let files: Vec<Arc<File>> = std::mem::take(&mut self.unsynced).into_values().collect();
-        if let Err(error) = sync_files(&files) {
-            lock(&self.footage.health).fail(&error);
+        let footage = self.footage.clone();
+        lock(&footage.health).syncing_since = Some(Instant::now());
+        self.rounds = 0;
+        self.syncing = Some(spawn_blocking(move || {
+            let synced = sync_files(&files);
+            let mut health = lock(&footage.health);
+            health.syncing_since = None;
+            synced.unwrap_or_else(|error| health.fail(&error));
+        }));
+    }
+
+    /// A sync that hangs shows in the disk's health.
+    async fn end_sync(&mut self) {
+        if let Some(syncing) = self.syncing.take() {
+            let _reported = syncing.await;
         }
+    }
+
+    fn report(&mut self) {
         let (status, all) = (&self.footage.status, || self.sources.iter());
         let recording = all().filter(|(_, one)| one.files.open.is_some()).count();
         status.recording.store(recording as u64, Ordering::Relaxed);
@@ -268,7 +297,16 @@ impl FootageWriter {
             lock(&self.footage.health).busy_since = None;
             self
         });
-        written.await.ok()
+        let mut writer = written.await.ok()?;
+        let is_free = writer.syncing.as_ref().is_none_or(JoinHandle::is_finished);
+        if writer.sources.is_empty() {
+            writer.end_sync().await;
+            writer.begin_sync();
+            writer.end_sync().await;
+        } else if writer.rounds >= 2 && is_free {
+            writer.begin_sync();
+        }
+        Some(writer)
     }
 
     async fn write_until(mut self, stop: &CancellationToken) -> Option<()> {
@@ -290,9 +328,16 @@ pub(super) async fn run(footage: Arc<Footage>, stop: CancellationToken) {
     // Before any part of this life is begun.
     let left = footage.parts().on_disk(BlobStore::unfinished).await.unwrap_or_default();
     footage.mark_outage().await;
-    let (sources, unsynced, offset_ms, syncs_now, outage) = Default::default();
-    let writer =
-        FootageWriter { footage: footage.clone(), sources, unsynced, offset_ms, syncs_now, outage };
+    let (sources, unsynced, offset_ms, rounds, syncing, outage) = Default::default();
+    let writer = FootageWriter {
+        footage: footage.clone(),
+        sources,
+        unsynced,
+        offset_ms,
+        rounds,
+        syncing,
+        outage,
+    };
     let sealer = async { tokio::join!(footage.recover(left), footage.seal_for_ever()) };
     tokio::join!(writer.write_until(&stop), stop.run_until_cancelled(sealer));
     // What the journal no longer takes is found by the next start.
