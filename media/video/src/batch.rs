@@ -9,34 +9,34 @@ use weir_media_rules::video::VideoUnit;
 
 use super::Videos;
 
-const PLACE_TIMEOUT: Duration = Duration::from_secs(10);
-
 #[derive(Debug)]
 pub enum BatchError {
-    /// The budget for such conversions is spent.
+    /// The budget for such conversions stayed spent.
     NoPlace,
     /// In the converter's or the system's own words.
     Failed(String),
 }
 
 impl Videos {
-    /// `units` are pictures from a key frame on, or sound. Their times must not wrap.
+    /// `units` are pictures from a key frame on, or sound. Their times must not wrap. While
+    /// the budget is spent, it waits for its turn up to `wait`.
     ///
     /// # Errors
-    /// When the budget is spent, or the converter fails.
+    /// When its turn does not come, or the converter fails.
     pub async fn convert(
         &self,
         target: ConversionTarget,
         units: &[VideoUnit],
+        wait: Duration,
     ) -> Result<Vec<VideoUnit>, BatchError> {
         let place = match target {
             ConversionTarget::Video { .. } | ConversionTarget::Turned { .. } => {
-                self.sources.transcode_place()
+                self.sources.transcode_place_within(wait).await
             }
             ConversionTarget::Still { .. } | ConversionTarget::Opus => {
                 let is_sound = target == ConversionTarget::Opus;
                 let places = if is_sound { &self.sound_places } else { &self.snapshot_places };
-                let place = timeout(PLACE_TIMEOUT, places.clone().acquire_owned()).await;
+                let place = timeout(wait, places.clone().acquire_owned()).await;
                 place.ok().and_then(Result::ok)
             }
         };

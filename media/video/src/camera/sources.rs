@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
+use tokio::time::timeout;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 use weir_media_rules::camera::SourceFormat;
@@ -79,6 +80,15 @@ impl Sources {
     /// Permits one more picture to be encoded again for viewers. `None`: the budget is spent.
     pub(crate) fn transcode_place(&self) -> Option<OwnedSemaphorePermit> {
         self.transcode_places.clone().try_acquire_owned().ok()
+    }
+
+    /// The same, in turn with others who wait. A node that converts nothing says so at once.
+    pub(crate) async fn transcode_place_within(
+        &self,
+        wait: Duration,
+    ) -> Option<OwnedSemaphorePermit> {
+        let wait = if self.transcodes_max == 0 { Duration::ZERO } else { wait };
+        timeout(wait, self.transcode_places.clone().acquire_owned()).await.ok()?.ok()
     }
 
     pub(crate) fn transcodes(&self) -> usize {

@@ -136,7 +136,7 @@ async fn h264_without_idr_pictures_is_converted_for_browsers_and_gives_a_snapsho
 
 /// A live conversion leaves out what lies seconds behind the newest unit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_batch_is_converted_whole_however_long_it_lasts() {
+async fn a_batch_waits_for_its_place_and_is_converted_whole_however_long_it_lasts() {
     let camera = FakeCamera::start(0, &["--codec", "h265", "--kbit-s", "300"]);
     let folder = tempfile::TempDir::new().unwrap();
     let (tasks, stop, nodes) = (TaskTracker::new(), CancellationToken::new(), Nodes::default());
@@ -152,7 +152,14 @@ async fn a_batch_is_converted_whole_however_long_it_lasts() {
         pictures.push(VideoUnit { codec: UnitCodec::H265, ..picture });
     }
     let target = ConversionTarget::Video { height: 180, kbit_s: 200, fps: 15 };
-    let made = within(dam.convert(target, &pictures)).await.unwrap();
+    // Somebody else has every place, and gives them up only after the batch has asked.
+    let places: Vec<_> = std::iter::from_fn(|| dam.sources.transcode_place()).collect();
+    let refused = dam.convert(target, &pictures, Duration::from_millis(1)).await;
+    assert!(matches!(refused, Err(crate::BatchError::NoPlace)));
+    let wait = Duration::from_secs(60);
+    let (made, ()) =
+        tokio::join!(biased; dam.convert(target, &pictures, wait), async { drop(places) });
+    let made = made.unwrap();
     assert_eq!(made.iter().map(|unit| unit.at_ms).collect::<Vec<_>>(), times);
 
     let packet = |nth: u32| VideoUnit {
@@ -160,7 +167,7 @@ async fn a_batch_is_converted_whole_however_long_it_lasts() {
         ..VideoUnit::picture(UnitKind::Sound, nth * 20, vec![0xd5; 160])
     };
     let sound: Vec<_> = (0..500).map(packet).collect();
-    let made = within(dam.convert(ConversionTarget::Opus, &sound)).await.unwrap();
+    let made = within(dam.convert(ConversionTarget::Opus, &sound, wait)).await.unwrap();
     assert!((500..=502).contains(&made.len()), "{} packets of 20 ms", made.len());
     stop.cancel();
     tasks.close();

@@ -136,7 +136,9 @@ impl From<FootageError> for Problem {
             FootageError::Nothing => (StatusCode::NOT_FOUND, "no-footage"),
             FootageError::NeedsClip => (StatusCode::CONFLICT, "footage-needs-clip"),
             FootageError::Unreachable => (StatusCode::SERVICE_UNAVAILABLE, "footage-unreachable"),
-            FootageError::NoConverter => (StatusCode::SERVICE_UNAVAILABLE, "footage-no-converter"),
+            FootageError::NoConverter | FootageError::NoVp8Converter => {
+                (StatusCode::SERVICE_UNAVAILABLE, "footage-no-converter")
+            }
             FootageError::Damaged(..) | FootageError::Missing(_) => {
                 (StatusCode::INTERNAL_SERVER_ERROR, "footage-damaged")
             }

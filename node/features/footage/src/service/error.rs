@@ -17,7 +17,9 @@ pub(crate) enum FootageError {
     NeedsClip,
     Unreachable,
     Busy,
+    /// For H.265, which another browser may play as it is.
     NoConverter,
+    NoVp8Converter,
     ClipTooLong,
     Damaged(BlobId, PartDamage),
     Missing(BlobId),
@@ -49,6 +51,11 @@ impl fmt::Display for FootageError {
                 "转码名额已用完；请看静态图片、导出，或换用支持 H.265 的浏览器",
                 "no more pictures can be converted now; look at stills, export the clip, or use a \
                  browser that plays H.265"
+            ),
+            Self::NoVp8Converter => text!(
+                "这段录像是 VP8，须转码，而本节点没有空闲的转码名额；请等其他观看或导出结束后再试，或调大 [cameras] transcodes",
+                "this footage is VP8 and must be converted, and this node has no converter free; \
+                 try again when other viewers or exports are done, or raise [cameras] transcodes"
             ),
             Self::ClipTooLong => text!(
                 "片段超过录像配额的十分之一；请缩短",
@@ -92,7 +99,7 @@ impl From<RecordError> for FootageError {
 impl From<BatchError> for FootageError {
     fn from(error: BatchError) -> Self {
         match error {
-            BatchError::NoPlace => Self::NoConverter,
+            BatchError::NoPlace => Self::Busy,
             BatchError::Failed(why) => Self::Failed(why),
         }
     }

@@ -4,11 +4,13 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::{Stream, StreamExt, stream};
 use sha2::{Digest, Sha256};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
+use tokio::time::timeout;
 use weir_media_rules::camera::Mp4File;
 use weir_media_rules::camera::pipe::ConversionTarget;
 use weir_media_rules::video::{UnitCodec, UnitKind};
@@ -19,16 +21,20 @@ use super::error::FootageError;
 use super::files::ExcerptRequest;
 use super::lookup::FootageWindow;
 use super::message::FootageRequest;
-use super::playing::{origin_before, units};
+use super::playing::{PictureConversion, origin_before, units};
 use crate::rules::piece::interleaved;
 use crate::rules::record::{FootageUseEvent, HOUR_DURATION_MS};
 
 pub(crate) const EXPORT_DURATION_MAX_MS: u64 = HOUR_DURATION_MS;
 /// So much is read at a time.
 const READ_DURATION_MS: u64 = 60_000;
-/// Well above what a mobile sends, so that little is lost a second time.
-const CONVERTED: ConversionTarget =
-    ConversionTarget::Video { height: 1_920, kbit_s: 4_000, fps: 30 };
+/// For a turn among exports, and for a converter. Exports that share one take it by turns.
+const PLACE_TIMEOUT: Duration = Duration::from_secs(60);
+const CONVERTED: PictureConversion = PictureConversion {
+    // Well above what a mobile sends, so that little is lost a second time.
+    target: ConversionTarget::Video { height: 1_920, kbit_s: 4_000, fps: 30 },
+    place_timeout: PLACE_TIMEOUT,
+};
 
 static EXPORTS: Semaphore = Semaphore::const_new(2);
 
@@ -120,7 +126,8 @@ impl Footage {
         who: Option<PersonId>,
     ) -> Result<impl Stream<Item = Result<Vec<u8>, FootageError>> + Send + use<>, FootageError>
     {
-        let _turn = EXPORTS.try_acquire().map_err(|_| FootageError::Busy)?;
+        let turn = timeout(PLACE_TIMEOUT, EXPORTS.acquire()).await;
+        let _turn = turn.ok().and_then(Result::ok).ok_or(FootageError::Busy)?;
         let (index, _) = self.index(&window, false).await?;
         if self.estimate(&window, &index.stretches).await?.missing_bytes > 0 {
             return Err(FootageError::NeedsClip);
@@ -149,7 +156,7 @@ impl Footage {
         let (footage, (newest_ms, file, hasher, bytes)) = (self.clone(), Default::default());
         let export =
             ClipExport { footage, window, who, left, newest_ms, file, hasher, bytes, _turn };
-        // A lack of converters shows at once, while there is still an answer to say it in.
+        // A lack of converters shows now, while there is still an answer to say it in.
         let (first, export) = export.next().await?;
         let rest = stream::try_unfold(export, |export| async move {
             match export {

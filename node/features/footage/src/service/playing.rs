@@ -10,6 +10,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use weir_media_rules::camera::pipe::ConversionTarget;
 use weir_media_rules::video::{UnitCodec, UnitKind, VideoUnit};
+use weir_video::BatchError;
 
 use super::Footage;
 use super::error::FootageError;
@@ -24,10 +25,21 @@ const PIECE_DURATION_MS: u64 = 6_000;
 /// A piece or a still is of the first footage within this time.
 pub(crate) const SEARCH_WINDOW_MS: u64 = 10 * 60_000;
 const TURN_TIMEOUT: Duration = Duration::from_secs(10);
-const CONVERTED: ConversionTarget = ConversionTarget::Video { height: 720, kbit_s: 2_000, fps: 25 };
+const CONVERTED: PictureConversion = PictureConversion {
+    target: ConversionTarget::Video { height: 720, kbit_s: 2_000, fps: 25 },
+    // Enough for another player's piece. After that, stills are better than waiting.
+    place_timeout: Duration::from_secs(2),
+};
 /// Some seconds of a slow satellite.
 const STILL: ConversionTarget =
     ConversionTarget::Still { height: 360, every_ms: 1, most_bytes: 20_000 };
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct PictureConversion {
+    pub(super) target: ConversionTarget,
+    /// How long a free converter is waited for.
+    pub(super) place_timeout: Duration,
+}
 
 pub(crate) struct FootagePiece {
     pub(crate) times: Range<u64>,
@@ -80,14 +92,14 @@ impl Footage {
         if sound.iter().all(|unit| unit.codec == UnitCodec::Opus) {
             return Ok(sound);
         }
-        Ok(self.video.videos.convert(ConversionTarget::Opus, &sound).await?)
+        Ok(self.video.videos.convert(ConversionTarget::Opus, &sound, TURN_TIMEOUT).await?)
     }
 
     /// Converts each run of pictures whose codec `is_unwanted`, and leaves the others as they are.
     pub(super) async fn as_h264(
         &self,
         pictures: Vec<VideoUnit>,
-        target: ConversionTarget,
+        PictureConversion { target, place_timeout }: PictureConversion,
         is_unwanted: impl Fn(UnitCodec) -> bool + Send,
     ) -> Result<Vec<VideoUnit>, FootageError> {
         let (mut all, mut pictures) = (Vec::new(), pictures.into_iter().peekable());
@@ -97,7 +109,12 @@ impl Footage {
                 run.push(picture);
             }
             if is_unwanted(codec) {
-                run = self.video.videos.convert(target, &run).await?;
+                let made = self.video.videos.convert(target, &run, place_timeout).await;
+                run = made.map_err(|error| match (error, codec) {
+                    (BatchError::NoPlace, UnitCodec::Vp8) => FootageError::NoVp8Converter,
+                    (BatchError::NoPlace, _) => FootageError::NoConverter,
+                    (error, _) => error.into(),
+                })?;
             }
             all.append(&mut run);
         }
@@ -151,11 +168,7 @@ impl Footage {
     pub(super) async fn still_of(&self, mut run: FrameRun) -> Result<(u64, Vec<u8>), FootageError> {
         run.frames.truncate(1);
         let (key, _) = units(run.frames, origin_before(run.times.start));
-        let made =
-            self.video.videos.convert(STILL, &key).await.map_err(|error| match error.into() {
-                FootageError::NoConverter => FootageError::Busy,
-                other => other,
-            });
+        let made = self.video.videos.convert(STILL, &key, TURN_TIMEOUT).await;
         Ok((run.times.start, made?.pop().ok_or(FootageError::Nothing)?.bytes))
     }
 }
