@@ -13,6 +13,7 @@ mod offer_error;
 mod pack;
 mod picture;
 mod publisher;
+mod segments;
 pub mod session;
 mod slot;
 mod slot_session;

@@ -26,6 +26,13 @@ const SMALL: usize = 1;
 /// mobile network may stall for seconds.
 const SILENCE_TIMEOUT: Duration = Duration::from_secs(15);
 
+/// With many publishers, datagrams wait at the port for so long for each of them.
+const READ_DELAY_PER_PUBLISHER: Duration = Duration::from_micros(200);
+const READ_DELAY_PUBLISHERS_MIN: usize = 8;
+const READ_DELAY_MAX: Duration = Duration::from_millis(10);
+/// So many datagrams at once are batch enough, and more might overflow the socket's buffer.
+const READ_BATCH_MAX: usize = 96;
+
 /// Every codec that may be agreed on, in the order of the tracks.
 const TRACKS: [(UnitCodec, RtpCodec, u32); 6] = [
     (UnitCodec::H264, RtpCodec::H264, 90_000),
@@ -39,6 +46,16 @@ const TRACKS: [(UnitCodec, RtpCodec, u32); 6] = [
 pub(super) fn source_format() -> SourceFormat {
     let tracks = TRACKS.map(|(_, codec, clock)| RtpTrack { codec, clock, config: None });
     SourceFormat::Rtp { tracks: tracks.into(), is_ordered: false }
+}
+
+/// How long the port is left alone after `datagrams` were read from it. Each reading wakes a chain
+/// of threads and the unpacking process, which costs more than a few packets do.
+pub(super) fn read_delay(publishers: usize, datagrams: usize) -> Duration {
+    if publishers < READ_DELAY_PUBLISHERS_MIN || !(1..READ_BATCH_MAX).contains(&datagrams) {
+        return Duration::ZERO;
+    }
+    let publishers = u32::try_from(publishers).unwrap_or(u32::MAX);
+    READ_DELAY_PER_PUBLISHER.saturating_mul(publishers).min(READ_DELAY_MAX)
 }
 
 /// Where a publisher's packets go.

@@ -13,6 +13,7 @@ use str0m::rtp::RtpPacket;
 use str0m::stats::MediaEgressStats;
 use str0m::{Event, Input, Output, Rtc, RtcError};
 
+use super::segments;
 use super::stats::{Traffic, add};
 
 /// What one input may lead to: the longest frame and a second's worth of resends.
@@ -36,20 +37,41 @@ pub struct WebrtcSocket {
 }
 
 impl WebrtcSocket {
-    fn send(&self, datagram: &[u8], to: SocketAddr) {
-        let to = match to {
+    fn mapped(&self, to: SocketAddr) -> SocketAddr {
+        match to {
             SocketAddr::V4(four) if self.six => {
                 SocketAddr::new(four.ip().to_ipv6_mapped().into(), four.port())
             }
             to => to,
-        };
-        match self.socket.send_to(datagram, to) {
-            Ok(sent) => {
-                add(&self.traffic.packets, 1);
-                add(&self.traffic.bytes, u64::try_from(sent).unwrap_or(0));
-            }
+        }
+    }
+
+    fn count_sent(&self, packets: usize, bytes: usize) {
+        add(&self.traffic.packets, packets as u64);
+        add(&self.traffic.bytes, bytes as u64);
+    }
+
+    fn send(&self, datagram: &[u8], to: SocketAddr) {
+        match self.socket.send_to(datagram, self.mapped(to)) {
+            Ok(bytes) => self.count_sent(1, bytes),
             // Also when its queue is full: late packets help nobody.
             Err(_) => add(&self.traffic.unsent, 1),
+        }
+    }
+
+    /// Only the order within each stream is kept.
+    pub(super) fn send_rtp(&self, packets: &[Vec<u8>], to: SocketAddr) {
+        if let [packet] = packets {
+            return self.send(packet, to);
+        }
+        for batch in segments::batches(&segments::arrange(packets)) {
+            if batch.len() > 1
+                && let Ok(bytes) = segments::send(&self.socket, batch, self.mapped(to))
+            {
+                self.count_sent(batch.len(), bytes);
+            } else {
+                batch.iter().for_each(|packet| self.send(packet, to));
+            }
         }
     }
 }
@@ -74,6 +96,8 @@ pub struct SessionEvents {
     towards: Option<SocketAddr>,
     /// The datagrams of DTLS that were sent.
     flight: Vec<Vec<u8>>,
+    /// The RTP packets that leave together when the turn ends.
+    outgoing: Vec<Vec<u8>>,
 }
 
 /// Round-trip time, loss and jitter towards a browser, as far as RTCP has reported them.
@@ -157,7 +181,11 @@ fn settle(
                 if matches!(datagram.contents.first(), Some(20..=63)) {
                     events.flight.push(datagram.contents.to_vec());
                 }
-                wire.send(&datagram.contents, datagram.destination);
+                if segments::is_rtp(&datagram.contents) {
+                    events.outgoing.push(datagram.contents.into());
+                } else {
+                    wire.send(&datagram.contents, datagram.destination);
+                }
                 // The library sends on the next line only after it was told the time again.
                 again = true;
             }
@@ -236,6 +264,9 @@ impl WebrtcSession {
         events.left |= !self.rtc.is_alive();
         self.connected |= events.connected;
         self.towards = events.towards.or(self.towards);
+        if let Some(to) = events.towards {
+            wire.send_rtp(&std::mem::take(&mut events.outgoing), to);
+        }
         self.resend_flight(now, wire, std::mem::take(&mut events.flight));
         events
     }

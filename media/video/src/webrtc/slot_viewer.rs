@@ -86,6 +86,8 @@ pub(crate) struct SlotViewer {
     pub(super) session: WebrtcSession,
     pub(super) lines: Vec<SlotLine>,
     pub(super) bandwidth: ViewerBandwidth,
+    /// When the packets that its slots have collected are sent.
+    pub(super) send_at: Option<Instant>,
     /// The limit of `bandwidth` for other threads; 0 for none.
     kbit_s: Arc<AtomicU32>,
 }
@@ -94,7 +96,7 @@ impl SlotViewer {
     pub(super) fn new(opened: Opened, kbit_s: Arc<AtomicU32>, now: Instant) -> Self {
         let lines = opened.lines().filter_map(|formats| SlotLine::new(formats, now)).collect();
         let session = WebrtcSession::new(opened.rtc, opened.ufrag, now);
-        Self { session, lines, bandwidth: ViewerBandwidth::default(), kbit_s }
+        Self { session, lines, bandwidth: ViewerBandwidth::default(), send_at: None, kbit_s }
     }
 
     pub(super) fn has_packets(&self) -> bool {

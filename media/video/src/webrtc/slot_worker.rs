@@ -8,7 +8,7 @@ use super::commands::{SlotPictures, ViewerId};
 use super::pack::PackedFrame;
 use super::session::SessionEvents;
 use super::slot::LOOK_DELAY;
-use super::slot_viewer::{SlotLine, SlotViewer};
+use super::slot_viewer::SlotViewer;
 use super::stats::add;
 use super::worker::{ViewerEnd, ViewerWorker, shown};
 
@@ -22,11 +22,8 @@ impl ViewerWorker {
         self.slots_due = Some(self.slots_due.map_or(at, |due| due.min(at)));
     }
 
-    /// The lines that show a picture, each with its place in its session.
-    fn lines_of(&mut self, picture: u64) -> impl Iterator<Item = (usize, &mut SlotLine)> {
-        let connected = self.slot_viewers.values_mut().filter(|one| one.session.connected());
-        let lines = connected.flat_map(|viewer| viewer.lines.iter_mut().enumerate());
-        lines.filter(move |(_, line)| line.picture_id() == Some(picture))
+    fn connected(&mut self) -> impl Iterator<Item = &mut SlotViewer> {
+        self.slot_viewers.values_mut().filter(|viewer| viewer.session.connected())
     }
 
     /// Gives slots other pictures. A slot for which `pictures` has none is emptied.
@@ -56,7 +53,9 @@ impl ViewerWorker {
 
     /// A part of the picture is missing.
     pub(super) fn interrupt_slots(&mut self, now: Instant, picture: u64) {
-        self.lines_of(picture).for_each(|(_, line)| line.slot.wait(now));
+        let lines = self.connected().flat_map(|viewer| &mut viewer.lines);
+        let showing = lines.filter(|line| line.picture_id() == Some(picture));
+        showing.for_each(|line| line.slot.wait(now));
         self.serve_slots_by(now + LOOK_DELAY);
     }
 
@@ -68,10 +67,17 @@ impl ViewerWorker {
         ticks: u32,
     ) {
         let mut due = now + COLLECT_DELAY;
-        for (place, line) in self.lines_of(picture) {
-            line.slot.show(now, frame, ticks);
-            let is_urgent = place == 0 && line.slot.has_packets();
-            due = if is_urgent { now } else { line.slot.looks_at().map_or(due, |at| at.min(due)) };
+        for viewer in self.connected() {
+            let lines = viewer.lines.iter_mut().enumerate();
+            for (place, line) in lines.filter(|(_, line)| line.picture_id() == Some(picture)) {
+                line.slot.show(now, frame, ticks);
+                if line.slot.has_packets() {
+                    let at = if place == 0 { now } else { now + COLLECT_DELAY };
+                    viewer.send_at = Some(viewer.send_at.map_or(at, |before| before.min(at)));
+                }
+                due =
+                    line.slot.looks_at().into_iter().chain(viewer.send_at).fold(due, Instant::min);
+            }
         }
         self.serve_slots_by(due);
     }
@@ -81,22 +87,24 @@ impl ViewerWorker {
         let is_due = self.slots_due.take_if(|due| *due <= now).is_some();
         let (mut heard, mut next) = (Vec::new(), self.slots_due);
         for (id, viewer) in &mut self.slot_viewers {
-            let is_served = is_due && viewer.session.connected();
-            if is_served {
+            if is_due && viewer.session.connected() {
                 for line in viewer.lines.iter_mut().filter(|line| line.slot.looks_at().is_some()) {
                     let Some(picture) = &line.picture else { continue };
                     let buffer = &mut shown(&mut self.feeds, picture).buffer;
                     line.slot.look(now, buffer, viewer.bandwidth.kbit_s());
                     next = next.into_iter().chain(line.slot.looks_at()).min();
+                    if line.slot.has_packets() {
+                        viewer.send_at = Some(now);
+                    }
                 }
             }
-            if is_served && viewer.has_packets() {
+            if viewer.send_at.is_some_and(|at| at <= now) {
                 heard.push((*id, viewer.send(now, &self.wire)));
-                let rest = viewer.has_packets().then_some(now + BURST_INTERVAL);
-                next = next.into_iter().chain(rest).min();
+                viewer.send_at = viewer.has_packets().then_some(now + BURST_INTERVAL);
             } else if viewer.session.due <= now {
                 heard.push((*id, viewer.session.tick(now, &self.wire)));
             }
+            next = next.into_iter().chain(viewer.send_at).min();
         }
         self.slots_due = next;
         for (id, events) in heard {

@@ -16,7 +16,7 @@ use super::commands::{ViewerId, ViewerLimits};
 use super::demultiplexer;
 use super::demultiplexer::{Demultiplexer, NextDatagram};
 use super::picture::PictureShared;
-use super::publisher::Publisher;
+use super::publisher::{Publisher, read_delay};
 use super::session::{SessionEvents, WebrtcSocket};
 use super::slot_viewer::SlotViewer;
 use super::stage::PictureBuffer;
@@ -52,6 +52,8 @@ pub(crate) struct ViewerWorker {
     pub(super) demultiplexer: Demultiplexer<ViewerId>,
     pub(super) feeds: HashMap<u64, ShownPicture>,
     looked: Instant,
+    /// The port is not read before this.
+    reads_at: Instant,
 }
 
 /// Why a viewer goes.
@@ -99,6 +101,7 @@ impl ViewerWorker {
             demultiplexer: Demultiplexer::default(),
             feeds: HashMap::new(),
             looked: now,
+            reads_at: now,
         }
     }
 
@@ -109,9 +112,11 @@ impl ViewerWorker {
         let due = due.chain(slots).chain(self.slots_due);
         let due = due.chain(pushed.map(|due| due + PUBLISHER_TIMER_DELAY));
         let asks = self.feeds.values().filter_map(|shown| shown.buffer.asks_at());
-        let next = due.chain(asks).chain([self.looked + SILENCE_CHECK_INTERVAL]).min();
-        let timeout =
-            next.map_or(SILENCE_CHECK_INTERVAL, |at| at.saturating_duration_since(Instant::now()));
+        let now = Instant::now();
+        let reads_at = (self.reads_at > now).then_some(self.reads_at);
+        let due = due.chain(asks).chain(reads_at);
+        let next = due.fold(self.looked + SILENCE_CHECK_INTERVAL, Instant::min);
+        let timeout = next.saturating_duration_since(now);
         let timeout = Timespec {
             tv_sec: i64::try_from(timeout.as_secs()).unwrap_or(1),
             tv_nsec: i64::from(timeout.subsec_nanos()),
@@ -120,8 +125,9 @@ impl ViewerWorker {
             PollFd::new(&self.queue.bell, PollFlags::IN),
             PollFd::new(&self.wire.socket, PollFlags::IN),
         ];
+        let watched = if reads_at.is_some() { &mut both[..1] } else { &mut both[..] };
         // Interrupted, it comes back here at once.
-        let _ = poll(&mut both, Some(&timeout));
+        let _ = poll(watched, Some(&timeout));
     }
 
     fn handle_commands(&mut self, now: Instant, commands: ViewerQueue) {
@@ -208,11 +214,12 @@ impl ViewerWorker {
         }
     }
 
-    fn datagrams(&mut self, now: Instant) {
+    /// Returns how many there were.
+    fn datagrams(&mut self, now: Instant) -> usize {
         let mut buffer = demultiplexer::BUFFER;
-        for _ in 0..demultiplexer::DATAGRAMS_PER_READ_MAX {
+        for count in 0..demultiplexer::DATAGRAMS_PER_READ_MAX {
             let (call, length) = match self.demultiplexer.next(&self.wire, &mut buffer) {
-                NextDatagram::Nothing => return,
+                NextDatagram::Nothing => return count,
                 NextDatagram::Nobody => continue,
                 NextDatagram::Of(call, length) => (call, length),
             };
@@ -236,6 +243,7 @@ impl ViewerWorker {
             self.demultiplexer.answered(&self.wire, &call, &mut viewer.session, accepted);
             self.heed(now, call.id, &events);
         }
+        demultiplexer::DATAGRAMS_PER_READ_MAX
     }
 
     fn due(&mut self, now: Instant) {
@@ -352,7 +360,10 @@ impl SupervisedThread for ViewerWorker {
             let now = Instant::now();
             let commands = self.queue.read();
             self.handle_commands(now, commands);
-            self.datagrams(now);
+            if now >= self.reads_at {
+                let count = self.datagrams(now);
+                self.reads_at = now + read_delay(self.publishers.len(), count);
+            }
             self.due(now);
             self.serve_slots(now);
             if now.saturating_duration_since(self.looked) >= SILENCE_CHECK_INTERVAL {

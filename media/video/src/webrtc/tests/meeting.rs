@@ -176,3 +176,30 @@ fn layers_are_told_apart_and_each_is_asked_for_a_key_frame_once_a_second() {
     assert!(bench.viewers.end_publisher(answer.id));
     browser.until("nothing more comes", |_| packets.is_closed());
 }
+
+#[test]
+fn only_the_few_packets_of_many_publishers_wait_at_the_port() {
+    let delay_ms = |publishers, datagrams| publisher::read_delay(publishers, datagrams).as_millis();
+    assert_eq!([delay_ms(1, 3), delay_ms(7, 3), delay_ms(10, 3), delay_ms(500, 3)], [0, 0, 2, 10]);
+    assert_eq!([delay_ms(50, 0), delay_ms(50, 30), delay_ms(50, 200)], [0, 10, 0]);
+}
+
+#[test]
+fn every_packet_of_many_seats_is_handed_on() {
+    let (bench, (into, mut packets)) = (Bench::new(), mpsc::channel(16));
+    let seats = [(); 10].map(|()| {
+        let (mut browser, mut layers) = (Browser::new(), Simulcast::new());
+        ["s", "l"].into_iter().for_each(|rid| layers.add_send_layer(SimulcastLayer::new(rid)));
+        let offer = browser.offer_lines(1, Direction::SendOnly, Some(&layers));
+        let into = PushedInto::Layers(into.clone());
+        let opened = bench.viewers.open_publisher(OfferedMedia::Layers, offer, into);
+        browser.accept(&bench.runtime.block_on(opened).unwrap().0);
+        browser.until("it is connected", |browser| browser.connected);
+        browser
+    });
+    for (seq, mut browser) in (1..).zip(seats) {
+        send(&mut browser, "s", seq);
+        until("it is handed on", || !packets.is_empty());
+        assert_eq!(u64::from(packets.try_recv().unwrap().1.1[3]), seq);
+    }
+}

@@ -6,6 +6,7 @@ mod browser;
 mod hostile;
 mod meeting;
 mod packing;
+mod segmenting;
 mod showing;
 mod staging;
 mod switching;
