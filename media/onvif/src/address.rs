@@ -1,14 +1,27 @@
 //! Addresses. Behind NAT a camera names its inner address, and some name `0.0.0.0`: only path
 //! and port are believed.
 
+use core::net::Ipv4Addr;
+
 use url::Url;
+use weir_model::directory::narrow;
 
 const ADDRESS_BYTES_MAX: usize = 1_024;
 const DEVICE_PATH: &str = "/onvif/device_service";
 
 pub(crate) fn parse(text: &str, schemes: [&str; 2]) -> Option<Url> {
-    let url = (text.len() <= ADDRESS_BYTES_MAX).then(|| Url::parse(text).ok())??;
+    let text = Some(text).filter(|text| text.len() <= ADDRESS_BYTES_MAX)?;
+    let url = Url::parse(text).ok().or_else(|| repaired(text))?;
     (schemes.contains(&url.scheme()) && url.host_str().is_some()).then_some(url)
+}
+
+/// Cameras write `192.0.2.8:80:80` and `::ffff:192.0.2.8`.
+fn repaired(text: &str) -> Option<Url> {
+    let (scheme, rest) = text.split_once("://")?;
+    let (authority, path) = rest.split_once('/')?;
+    let mut pieces = authority.rsplit('@').next()?.split(':');
+    let host = pieces.find(|piece| piece.parse::<Ipv4Addr>().is_ok())?;
+    Url::parse(&format!("{scheme}://{host}:{}/{path}", pieces.next().unwrap_or_default())).ok()
 }
 
 pub(crate) fn web(text: &str) -> Option<Url> {
@@ -17,9 +30,11 @@ pub(crate) fn web(text: &str) -> Option<Url> {
 
 /// What a person typed: a host, a host and a port, or a whole address without a login.
 pub(crate) fn device(typed: &str) -> Option<Url> {
-    let typed = typed.trim();
+    let typed = narrow(typed).replace(char::is_whitespace, "");
     let scheme = if typed.contains("://") { "" } else { "http://" };
-    let mut url = web(&format!("{scheme}{typed}"))?;
+    let whole = format!("{scheme}{typed}");
+    // Only a camera's own addresses are repaired, for that would drop a login unsaid.
+    let mut url = Url::parse(&whole).ok().and_then(|_| web(&whole))?;
     if url.path() == "/" {
         url.set_path(DEVICE_PATH);
     }

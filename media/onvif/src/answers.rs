@@ -71,11 +71,11 @@ pub struct CameraPreset {
 /// Addresses by namespace.
 pub(crate) type ServiceAddresses = BTreeMap<&'static str, Url>;
 
-/// Seconds since 1970.
-pub(crate) fn clock(answer: &Element) -> Option<i64> {
-    let utc = answer.at("SystemDateAndTime/UTCDateTime")?;
-    let part = |path: &str| utc.text(path).parse::<u8>().ok();
-    let year: i32 = utc.text("Date/Year").parse().ok()?;
+/// The time of this `kind`, read as UTC, in seconds since 1970.
+pub(crate) fn clock(answer: &Element, kind: &str) -> Option<i64> {
+    let told = answer.at("SystemDateAndTime")?.at(kind)?;
+    let part = |path: &str| told.text(path).parse::<u8>().ok();
+    let year: i32 = told.text("Date/Year").parse().ok()?;
     let month = Month::try_from(part("Date/Month")?).ok()?;
     let date = Date::from_calendar_date(year, month, part("Date/Day")?).ok()?;
     let time = date.with_hms(part("Time/Hour")?, part("Time/Minute")?, part("Time/Second")?);

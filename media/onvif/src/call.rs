@@ -26,9 +26,27 @@ pub(crate) enum Call {
     Steer { profile: String, command: SteerCommand },
 }
 
+/// What a camera has refused, and is therefore told in another way.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Dialect {
+    pub(crate) lacks_timeout: bool,
+    /// It stops at a movement with a speed of zero.
+    pub(crate) lacks_stop: bool,
+    /// The last movement, whose axes such a stop names.
+    pub(crate) last_motion: Motion,
+}
+
 impl Call {
+    /// Whether it does no harm to carry it out twice.
+    pub(crate) fn is_repeatable(&self) -> bool {
+        !matches!(
+            self,
+            Self::SavePreset { .. } | Self::Steer { command: SteerCommand::Step(_), .. }
+        )
+    }
+
     /// Its namespace and its name.
-    pub(crate) fn operation(&self) -> (&'static str, &'static str) {
+    pub(crate) fn operation(&self, dialect: Dialect) -> (&'static str, &'static str) {
         let media = |media2: bool| if media2 { MEDIA2 } else { MEDIA };
         match self {
             Self::Clock => (DEVICE, "GetSystemDateAndTime"),
@@ -42,11 +60,13 @@ impl Call {
             Self::Steer { command: SteerCommand::Move(_), .. } => (PTZ, "ContinuousMove"),
             Self::Steer { command: SteerCommand::Step(_), .. } => (PTZ, "RelativeMove"),
             Self::Steer { command: SteerCommand::Preset(_), .. } => (PTZ, "GotoPreset"),
-            Self::Steer { command: SteerCommand::Stop, .. } => (PTZ, "Stop"),
+            Self::Steer { command: SteerCommand::Stop, .. } => {
+                (PTZ, if dialect.lacks_stop { "ContinuousMove" } else { "Stop" })
+            }
         }
     }
 
-    pub(crate) fn body(&self) -> String {
+    pub(crate) fn body(&self, dialect: Dialect) -> String {
         let inner = match self {
             Self::Clock | Self::Information | Self::Profiles { media2: false } => String::new(),
             Self::Services => field("IncludeCapability", "false"),
@@ -67,10 +87,10 @@ impl Call {
                 named.into_iter().chain(token).collect()
             }
             Self::Steer { profile, command } => {
-                [field("ProfileToken", profile), steering(command)].concat()
+                [field("ProfileToken", profile), steering(command, dialect)].concat()
             }
         };
-        let (namespace, name) = self.operation();
+        let (namespace, name) = self.operation(dialect);
         format!(
             "<o:{name} xmlns:o=\"{namespace}\" xmlns:tt=\"http://www.onvif.org/ver10/schema\">\
              {inner}</o:{name}>"
@@ -82,14 +102,24 @@ fn field(name: &str, value: &str) -> String {
     format!("<o:{name}>{}</o:{name}>", escape(value))
 }
 
-fn steering(command: &SteerCommand) -> String {
+fn steering(command: &SteerCommand, dialect: Dialect) -> String {
+    let velocity =
+        |motion, axes| format!("<o:Velocity>{}</o:Velocity>", vector(motion, axes, 100.0));
     match command {
-        SteerCommand::Move(motion) => format!(
-            "<o:Velocity>{}</o:Velocity><o:Timeout>PT{MOVE_TIMEOUT_S}S</o:Timeout>",
-            vector(*motion, 100.0)
-        ),
+        SteerCommand::Move(motion) if dialect.lacks_timeout => velocity(*motion, motion.axes()),
+        SteerCommand::Move(motion) => {
+            format!(
+                "{}<o:Timeout>PT{MOVE_TIMEOUT_S}S</o:Timeout>",
+                velocity(*motion, motion.axes())
+            )
+        }
         SteerCommand::Step(motion) => {
-            format!("<o:Translation>{}</o:Translation>", vector(*motion, STEP_DIVISOR))
+            let step = vector(*motion, motion.axes(), STEP_DIVISOR);
+            format!("<o:Translation>{step}</o:Translation>")
+        }
+        SteerCommand::Stop if dialect.lacks_stop => {
+            let [turns, zooms] = dialect.last_motion.axes();
+            velocity(Motion::default(), [turns || !zooms, zooms])
         }
         SteerCommand::Preset(token) => field("PresetToken", token),
         SteerCommand::Stop => [field("PanTilt", "true"), field("Zoom", "true")].concat(),
@@ -97,9 +127,8 @@ fn steering(command: &SteerCommand) -> String {
 }
 
 /// An axis at rest is left out, for a camera may lack it.
-fn vector(motion: Motion, divisor: f32) -> String {
+fn vector(motion: Motion, [turns, zooms]: [bool; 2], divisor: f32) -> String {
     let [x, y, zoom] = motion.percents().map(|percent| f32::from(percent) / divisor);
-    let [turns, zooms] = motion.axes();
     let turn = turns.then(|| format!("<tt:PanTilt x=\"{x}\" y=\"{y}\"/>"));
     let zoom = zooms.then(|| format!("<tt:Zoom x=\"{zoom}\"/>"));
     turn.into_iter().chain(zoom).collect()

@@ -35,6 +35,8 @@ pub struct OnvifClient {
     calls: VecDeque<Call>,
     /// The request that is under way.
     sent: Option<Call>,
+    /// The request that found the camera busy, and is being made a second time.
+    repeated: Option<Call>,
     camera: CameraDescription,
     is_described: bool,
     asks_for_streams: bool,
@@ -53,6 +55,7 @@ impl OnvifClient {
             services: ServiceAddresses::new(),
             calls: VecDeque::from([Call::Clock, Call::Information, Call::Services]),
             sent: None,
+            repeated: None,
             camera: CameraDescription::default(),
             is_described: false,
             asks_for_streams: true,
@@ -132,7 +135,11 @@ impl OnvifClient {
             return None;
         }
         let call = self.calls.pop_front()?;
-        let url = self.services.get(call.operation().0).unwrap_or(&self.device);
+        if let Call::Steer { command: SteerCommand::Move(motion), .. } = call {
+            self.session.dialect.last_motion = motion;
+        }
+        let (service, _) = call.operation(self.session.dialect);
+        let url = self.services.get(service).unwrap_or(&self.device);
         let request = self.session.request(url, &call, unix_s, random);
         self.sent = Some(call);
         Some(request)
@@ -161,6 +168,51 @@ impl OnvifClient {
             }
             Err(failure) => Err(failure),
         };
+        self.go_on(call, taken)
+    }
+
+    /// The camera has closed the connection without an answer.
+    pub fn broken_off(&mut self) -> Result<OnvifProgress, OnvifFailure> {
+        let call = self.sent.take().ok_or(OnvifFailure::NotReady)?;
+        self.go_on(call, Err(OnvifFailure::Busy))
+    }
+
+    /// Whether a call that has failed is made again, perhaps in another dialect.
+    fn tries_again(&mut self, call: &Call, failure: &OnvifFailure) -> bool {
+        use OnvifFailure::{Busy, Fault, Garbled, Unsupported};
+        let dialect = &mut self.session.dialect;
+        match (call, failure) {
+            (Call::Steer { command: SteerCommand::Move(_), .. }, Fault(words))
+                if words.to_lowercase().contains("timeout") =>
+            {
+                !std::mem::replace(&mut dialect.lacks_timeout, true)
+            }
+            (_, Busy) if self.repeated.as_ref() != Some(call) => {
+                self.repeated = Some(call.clone());
+                call.is_repeatable()
+            }
+            // When both ways have failed, the next stop begins with the standard's again.
+            (
+                Call::Steer { command: SteerCommand::Stop, .. },
+                Busy | Fault(_) | Garbled { .. } | Unsupported,
+            ) => {
+                dialect.lacks_stop = !dialect.lacks_stop;
+                dialect.lacks_stop
+            }
+            _ => false,
+        }
+    }
+
+    fn go_on(
+        &mut self,
+        call: Call,
+        taken: Result<(), OnvifFailure>,
+    ) -> Result<OnvifProgress, OnvifFailure> {
+        if taken.as_ref().is_err_and(|failure| self.tries_again(&call, failure)) {
+            self.calls.push_front(call);
+            return Ok(OnvifProgress::More);
+        }
+        self.repeated = None;
         let outcome = taken.or_else(|failure| self.go_without(&call, failure));
         if outcome.is_err() && !self.is_described {
             self.calls.clear();
@@ -182,8 +234,10 @@ impl OnvifClient {
         let camera = &mut self.camera;
         match call {
             Call::Clock => {
-                camera.clock_ahead_s = answers::clock(response).map(|at| at.saturating_sub(unix_s));
-                self.session.clock_ahead_s = camera.clock_ahead_s.unwrap_or(0);
+                let ahead_s = |kind| Some(answers::clock(response, kind)?.saturating_sub(unix_s));
+                camera.clock_ahead_s = ahead_s("UTCDateTime");
+                let told = camera.clock_ahead_s.or_else(|| ahead_s("LocalDateTime"));
+                self.session.clock_ahead_s = told.unwrap_or(0);
             }
             Call::Information => {
                 [camera.maker, camera.model, camera.firmware, camera.serial] =
@@ -253,7 +307,7 @@ impl OnvifClient {
             | Call::SavePreset { .. }
             | Call::Steer { .. } => return Err(failure),
             Call::Clock | Call::Information | Call::Stream { .. } | Call::Presets { .. } => {
-                self.camera.missing.push((call.operation().1, failure));
+                self.camera.missing.push((call.operation(self.session.dialect).1, failure));
                 self.camera.missing.truncate(MISSING_MAX);
             }
         }

@@ -19,6 +19,8 @@ pub enum OnvifFailure {
     Garbled {
         status: u16,
     },
+    /// It answered 503, or closed the connection, and did so again.
+    Busy,
     NoStreams,
     NoSteering,
     NoPreset,
@@ -94,6 +96,10 @@ impl fmt::Display for OnvifFailure {
                 "应答（HTTP {status}）不是可读的 ONVIF；请核对端口并在摄像机上启用 ONVIF",
                 "the answer (HTTP {status}) is no readable ONVIF; check the port, and switch \
                  ONVIF on in the camera"
+            ),
+            Self::Busy => text!(
+                "摄像机正忙或中断了连接；请稍后再试，并核对 ONVIF 端口",
+                "the camera is busy or closes the connection; try again, and check its ONVIF port"
             ),
             Self::NoStreams => text!(
                 "摄像机未给出视频流；请启用 RTSP，或直接填写 RTSP 地址",

@@ -12,13 +12,15 @@ use time::OffsetDateTime;
 use url::{Position, Url};
 use weir_media_rules::sip::digest::{Login, LoginChallenge};
 
-use crate::call::Call;
+use crate::call::{Call, Dialect};
 use crate::failure::OnvifFailure;
 use crate::xml::Element;
 
 const WSS: &str = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss";
 /// One request is repeated so often, with another proof.
 const REPEATS_MAX: u8 = 3;
+/// No camera refuses a token for a time that is so little off.
+const CLOCK_LEEWAY_S: u64 = 5;
 const CHALLENGES_MAX: usize = 8;
 const CHALLENGE_BYTES_MAX: usize = 1_024;
 
@@ -59,6 +61,7 @@ pub(crate) struct Session {
     /// The password was right.
     pub(crate) is_proven: bool,
     pub(crate) repeats: u8,
+    pub(crate) dialect: Dialect,
 }
 
 impl Session {
@@ -90,14 +93,14 @@ impl Session {
                 header = token(login, unix_s.saturating_add(self.clock_ahead_s), &random);
             }
         }
-        let (namespace, name) = call.operation();
+        let (namespace, name) = call.operation(self.dialect);
         SoapRequest {
             url: url.to_string(),
             content_type: format!(
                 "application/soap+xml; charset=utf-8; action=\"{namespace}/{name}\""
             ),
             authorization,
-            body: envelope(&header, &call.body()),
+            body: envelope(&header, &call.body(self.dialect)),
         }
     }
 
@@ -107,7 +110,7 @@ impl Session {
         call: &Call,
         answer: SoapAnswer<'_>,
     ) -> Result<Option<Element>, OnvifFailure> {
-        let read = response(call, answer);
+        let read = response(call, self.dialect, answer);
         if matches!(read, Err(OnvifFailure::Refused | OnvifFailure::Clock)) {
             if self.login.is_none() {
                 return Err(OnvifFailure::NoLogin);
@@ -138,16 +141,22 @@ impl Session {
             None if self.challenge.is_some() && answer.status != 401 => {
                 !std::mem::replace(&mut self.wants_both, true)
             }
-            None => was_anonymous,
+            None if was_anonymous || self.is_proven => was_anonymous,
+            // Some tell their local time as UTC, and judge the token by the true one.
+            None => std::mem::take(&mut self.clock_ahead_s).unsigned_abs() > CLOCK_LEEWAY_S,
         }
     }
 }
 
-fn response(call: &Call, answer: SoapAnswer<'_>) -> Result<Element, OnvifFailure> {
+fn response(
+    call: &Call,
+    dialect: Dialect,
+    answer: SoapAnswer<'_>,
+) -> Result<Element, OnvifFailure> {
     let body = Element::parse(answer.body)
         .and_then(|envelope| envelope.children.into_iter().find(|one| one.name == "Body"));
     let is_empty = answer.body.trim_ascii().is_empty();
-    let wanted = format!("{}Response", call.operation().1);
+    let wanted = format!("{}Response", call.operation(dialect).1);
     // Faults come with any status, 200 too.
     match (body.and_then(|body| body.children.into_iter().next()), answer.status) {
         (Some(fault), status) if fault.name == "Fault" => match OnvifFailure::from_fault(&fault) {
@@ -156,6 +165,7 @@ fn response(call: &Call, answer: SoapAnswer<'_>) -> Result<Element, OnvifFailure
         },
         (_, 401) => Err(OnvifFailure::Refused),
         (_, 403) => Err(OnvifFailure::Forbidden),
+        (_, 503) => Err(OnvifFailure::Busy),
         (Some(inner), 200) if inner.name == wanted => Ok(inner),
         (None, 200..=204) if is_empty && matches!(call, Call::Steer { .. }) => {
             Ok(Element::default())

@@ -187,6 +187,94 @@ fn faults_are_told_apart() {
 }
 
 #[test]
+fn a_camera_without_stop_is_stopped_by_a_speed_of_zero() {
+    let mut client = described();
+    for (motion, zero) in
+        [((50, 0), "<tt:PanTilt x=\"0\" y=\"0\"/>"), ((0, 9), "<tt:Zoom x=\"0\"/>")]
+    {
+        client.steer("a&b", SteerCommand::Move(Motion::new(motion.0, 0, motion.1))).unwrap();
+        serve(&mut client, "ContinuousMove", "");
+        client.steer("a&b", SteerCommand::Stop).unwrap();
+        if motion.0 > 0 {
+            assert!(client.request(NOW, [1; 16]).unwrap().body.contains("<o:Stop "));
+            say(&mut client, 400, &fault("ActionNotSupported", "")).unwrap();
+        }
+        let body = serve(&mut client, "ContinuousMove", "").body;
+        assert!(body.contains(&format!("<o:Velocity>{zero}</o:Velocity>")), "{body}");
+    }
+    client.steer("a&b", SteerCommand::Stop).unwrap();
+    client.request(NOW, [1; 16]).unwrap();
+    assert!(say(&mut client, 400, &fault("MovingPTZ", "")).is_err());
+    client.steer("a&b", SteerCommand::Stop).unwrap();
+    serve(&mut client, "Stop", "");
+}
+
+#[test]
+fn only_a_camera_that_refuses_the_timeout_is_moved_without_one() {
+    for (code, has_timeout) in [("TimeoutNotSupported", false), ("MovingPTZ", true)] {
+        let (mut client, right) = (described(), SteerCommand::Move(Motion::new(50, 0, 0)));
+        client.steer("a&b", right.clone()).unwrap();
+        client.request(NOW, [1; 16]).unwrap();
+        assert_eq!(say(&mut client, 400, &fault(code, "")).is_err(), has_timeout);
+        client.steer("a&b", right).unwrap();
+        assert_eq!(serve(&mut client, "ContinuousMove", "").body.contains("Timeout"), has_timeout);
+    }
+}
+
+#[test]
+fn a_local_time_dates_the_token_and_our_own_is_tried_once_after_it() {
+    let mut client = client();
+    serve(&mut client, "GetSystemDateAndTime", &CLOCK.replace("UTCDate", "LocalDate"));
+    let refusal = fault("NotAuthorized", "");
+    assert!(client.request(NOW, [1; 16]).unwrap().body.contains(">2010-09-16T07:50:45Z<"));
+    assert_eq!(say(&mut client, 400, &refusal), Ok(OnvifProgress::More));
+    assert!(client.request(NOW, [2; 16]).unwrap().body.contains(">2027-01-15T08:00:00Z<"));
+    assert_eq!(say(&mut client, 400, &refusal), Err(OnvifFailure::Refused));
+}
+
+#[test]
+fn a_busy_camera_is_asked_once_more_but_never_stepped_twice() {
+    let mut client = client();
+    serve(&mut client, "GetSystemDateAndTime", CLOCK);
+    client.request(NOW, [1; 16]).unwrap();
+    say(&mut client, 503, "").unwrap();
+    serve(&mut client, "GetDeviceInformation", "");
+    for _ in 0..2 {
+        assert!(client.request(NOW, [1; 16]).unwrap().body.contains("GetServices"));
+        client.broken_off().unwrap();
+    }
+    serve(&mut client, "GetCapabilities", CAPABILITIES);
+
+    let mut client = described();
+    client.steer("a&b", SteerCommand::Step(Motion::new(9, 0, 0))).unwrap();
+    client.request(NOW, [1; 16]).unwrap();
+    assert_eq!(client.broken_off(), Err(OnvifFailure::Busy));
+    assert_eq!(client.request(NOW, [1; 16]), None);
+}
+
+#[test]
+fn addresses_are_read_as_people_type_them_and_as_cameras_miswrite_them() {
+    for typed in ["１９２．０．２．８：81", "192。0。2。8 : 81\u{200b}", "http：//192.0.2.8:81/"]
+    {
+        let client = OnvifClient::new(typed, None).unwrap();
+        assert_eq!(client.address(), "http://192.0.2.8:81/onvif/device_service");
+    }
+    assert!(OnvifClient::new("u:p@192.0.2.8:81:81/d", None).is_err());
+    let read = |named| crate::address::parse(named, ["rtsp", "http"]).unwrap().to_string();
+    assert_eq!(read("http://10.0.0.2:81:81/m?a=1"), "http://10.0.0.2:81/m?a=1");
+    assert_eq!(read("rtsp://::ffff:10.0.0.2/profile.0"), "rtsp://10.0.0.2/profile.0");
+}
+
+#[test]
+fn names_are_read_in_gbk_and_in_utf8_that_is_cut_short() {
+    let names: [&[u8]; 3] = [b"\xcb\xae\xb3\xdf", "闸门".as_bytes(), &"溢洪道".as_bytes()[..7]];
+    let fields = names.map(|name| [b"<P><Name>", name, b"</Name></P>"].concat()).concat();
+    let read = Element::parse(&[b"<a>", fields.as_slice(), b"</a>"].concat()).unwrap();
+    let names: Vec<_> = read.all("P").map(|one| one.text("Name")).collect();
+    assert_eq!(names, ["水尺", "闸门", "溢洪"]);
+}
+
+#[test]
 fn deep_wide_and_typed_documents_are_refused() {
     let nested = |depth: usize| format!("{}{}", "<a>".repeat(depth), "</a>".repeat(depth));
     assert!(Element::parse(nested(32).as_bytes()).is_some());

@@ -1,6 +1,9 @@
 //! A bounded tree of an answer. Elements go by their local names, for cameras get namespaces
 //! wrong. A document type is refused, so no entity is ever expanded.
 
+use std::borrow::Cow;
+
+use encoding_rs::GB18030;
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
@@ -21,12 +24,11 @@ pub(crate) struct Element {
 }
 
 impl Element {
-    /// Bytes that are not UTF-8, such as a name in GBK, spoil only their own field.
     pub(crate) fn parse(bytes: &[u8]) -> Option<Self> {
         if bytes.len() > ANSWER_BYTES_MAX {
             return None;
         }
-        let text = String::from_utf8_lossy(bytes);
+        let text = decoded(bytes);
         let mut reader = Reader::from_str(&text);
         // Stream addresses come with a bare `&`.
         reader.config_mut().allow_dangling_amp = true;
@@ -77,6 +79,27 @@ impl Element {
     pub(crate) fn text(&self, path: &str) -> &str {
         self.at(path).map_or("", |one| one.text.trim())
     }
+}
+
+/// Chinese cameras write names in GBK whatever they declare, or cut UTF-8 within a character.
+fn decoded(document: &[u8]) -> Cow<'_, str> {
+    if let Ok(text) = str::from_utf8(document) {
+        return Cow::Borrowed(text);
+    }
+    let mut text = String::new();
+    // No character of GBK holds this byte.
+    for field in document.split_inclusive(|byte| *byte == b'<') {
+        let mut chunks = field.utf8_chunks();
+        let (start, rest) = (chunks.next(), chunks.next());
+        // Pairs of GBK often pass for UTF-8's shorter characters.
+        let is_wide = start.is_some_and(|one| one.valid().chars().any(|c| c.len_utf8() > 2));
+        if is_wide && rest.is_none_or(|rest| rest.valid() == "<") {
+            text.extend(field.utf8_chunks().map(|chunk| chunk.valid()));
+        } else {
+            text.push_str(&GB18030.decode_without_bom_handling(field).0);
+        }
+    }
+    Cow::Owned(text)
 }
 
 fn unescaped(written: &str) -> String {

@@ -9,6 +9,7 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use bytes::Bytes;
 use chrono::DateTime;
 use http_body_util::{BodyExt, Full, Limited};
+use hyper::body::Incoming;
 use hyper::http::request::Builder;
 use hyper::{HeaderMap, Request, StatusCode, Uri, header};
 use hyper_util::rt::TokioIo;
@@ -31,6 +32,7 @@ pub struct HttpEndpoint {
     url: Uri,
     host: Host,
     answer_bytes_max: usize,
+    keeps_broken_answers: bool,
 }
 
 /// Each with what went wrong, unless time ran out.
@@ -101,12 +103,18 @@ impl HttpEndpoint {
         let is_secure = url.scheme_str() == Some("https");
         let port = url.port_u16().unwrap_or(if is_secure { 443 } else { 80 });
         let host = Host::new(url.host().ok_or(OutletError::Url)?, port, is_secure, authorities)?;
-        Ok(Self { url, host, answer_bytes_max: ANSWER_BYTES_MAX })
+        Ok(Self { url, host, answer_bytes_max: ANSWER_BYTES_MAX, keeps_broken_answers: false })
     }
 
     #[must_use]
     pub fn with_answers_up_to(self, answer_bytes_max: usize) -> Self {
         Self { answer_bytes_max, ..self }
+    }
+
+    /// For devices that overstate `Content-Length`, and a caller that can tell a whole body.
+    #[must_use]
+    pub fn keeping_broken_answers(self) -> Self {
+        Self { keeps_broken_answers: true, ..self }
     }
 
     /// For a URL from somebody who need not be the machine's operator.
@@ -181,6 +189,15 @@ impl HttpEndpoint {
         self.answer(request, body).await.map(|answer| (answer.status, answer.body))
     }
 
+    async fn read_body(&self, body: Incoming) -> Option<Bytes> {
+        let (mut body, mut read) = (Limited::new(body, self.answer_bytes_max), Vec::new());
+        while let Some(frame) = body.frame().await {
+            let Ok(frame) = frame else { return self.keeps_broken_answers.then(|| read.into()) };
+            read.extend_from_slice(&frame.into_data().unwrap_or_default());
+        }
+        Some(read.into())
+    }
+
     /// # Errors
     /// When there is no answer.
     pub async fn answer(&self, request: Builder, body: Vec<u8>) -> Result<HttpAnswer, HttpFailure> {
@@ -199,8 +216,7 @@ impl HttpEndpoint {
             let challenges = response.headers().get_all(header::WWW_AUTHENTICATE).iter();
             let challenges = challenges.map(|one| String::from_utf8_lossy(one.as_bytes()).into());
             let challenges = challenges.collect();
-            let body = Limited::new(response.into_body(), self.answer_bytes_max).collect().await;
-            let body = body.ok().map(|body| body.to_bytes());
+            let body = self.read_body(response.into_body()).await;
             Ok::<_, hyper::Error>(HttpAnswer { status, body, retry_after, challenges })
         };
         let both = async {

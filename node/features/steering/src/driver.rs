@@ -20,7 +20,8 @@ use crate::service::SteeringApi;
 
 /// A Stop waits behind the command before it for at most this long.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(2);
-const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(5);
+/// Longer than an order waits, so that the next one finds a slow camera signed in.
+const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(15);
 /// Cameras lock a user out after a few wrong passwords, and the picture would go too.
 const REFUSED_LOGIN_DELAY_MS: u64 = 60_000;
 
@@ -132,11 +133,15 @@ impl SteeringApi {
         let opened = timeout(SIGN_IN_TIMEOUT, OnvifHead::open(access, profile)).await;
         let opened = opened.map_err(|_| SteerFailure::unanswered())?.map_err(DriverFailure::from);
         if let Some(why) = opened.as_ref().err().filter(|why| why.is_about_login()) {
-            let until_ms = self.now_ms().saturating_add(REFUSED_LOGIN_DELAY_MS);
-            let refusal = LoginRefusal { access: access.clone(), until_ms, why: why.clone() };
-            lock(&self.refusals).insert(camera.clone(), refusal);
+            self.note_refusal(camera, access, why);
         }
         opened
+    }
+
+    fn note_refusal(&self, camera: &CameraId, access: &OnvifAccess, why: &DriverFailure) {
+        let until_ms = self.now_ms().saturating_add(REFUSED_LOGIN_DELAY_MS);
+        let refusal = LoginRefusal { access: access.clone(), until_ms, why: why.clone() };
+        lock(&self.refusals).insert(camera.clone(), refusal);
     }
 
     pub(crate) fn gb(&self) -> Result<&dyn GbHeads, SteerFailure> {
@@ -219,7 +224,7 @@ impl<'a> HeadDriver<'a> {
             };
             return Ok(self.api.control_gb(self.camera, command).await?);
         }
-        match self.send_by_onvif(target, command).await {
+        let outcome = match self.send_by_onvif(target, command).await {
             // A camera that has restarted may have another time, or other profiles.
             Err(DriverFailure::Onvif(
                 OnvifFailure::Clock | OnvifFailure::Refused | OnvifFailure::NoProfile,
@@ -228,7 +233,15 @@ impl<'a> HeadDriver<'a> {
                 self.send_by_onvif(target, command).await
             }
             outcome => outcome,
+        };
+        // A user who may only watch signs in, and is then refused like a wrong password.
+        if let (Err(why), HeadTarget::Onvif { access, .. }) = (&outcome, target)
+            && why.is_about_login()
+            && self.session.take().is_some()
+        {
+            self.api.note_refusal(self.camera, access, why);
         }
+        outcome
     }
 
     async fn send_by_onvif(

@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 
 use weir_model::bilingual::BilingualText;
+use weir_model::directory::limits::LABEL_MAX_BYTES;
 use weir_model::text;
-use weir_onvif::{CameraDescription, CameraProfile, OnvifClient, OnvifFailure};
+use weir_onvif::{CameraDescription, CameraPreset, CameraProfile, OnvifClient, OnvifFailure};
 
-use super::session::{OnvifSession, login, preset};
+use super::session::{OnvifSession, login};
 use crate::failure::SteerFailure;
-use crate::message::{OnvifAccess, OnvifChannel, OnvifDescription};
+use crate::message::{OnvifAccess, OnvifChannel, OnvifDescription, Preset};
 
 /// Some cameras list 300, whether they were set or not.
 const PRESETS_MAX: usize = 32;
@@ -52,10 +53,9 @@ fn channel(camera: &CameraDescription, source: &str) -> Option<OnvifChannel> {
     let main = *all.first()?;
     let second = all.iter().rfind(|one| !is_jpeg(one) && url(one) != url(main));
     let steered = all.iter().find(|one| one.is_steerable);
-    let presets = camera.presets.get(source).into_iter().flatten();
     Some(OnvifChannel {
         source: source.to_owned(),
-        name: main.name.clone(),
+        name: label(&main.name, ""),
         profile: steered.unwrap_or(&main).token.clone(),
         url: url(main)?,
         second_url: second.and_then(|one| url(one)),
@@ -64,8 +64,26 @@ fn channel(camera: &CameraDescription, source: &str) -> Option<OnvifChannel> {
         height: main.size.map(|(_, height)| height),
         has_sound: main.has_sound,
         steers: steered.is_some(),
-        presets: presets.take(PRESETS_MAX).map(preset).collect(),
+        presets: camera.presets.get(source).map(|own| presets(own)).unwrap_or_default(),
     })
+}
+
+/// As much of a name as the directory takes together with `end`.
+fn label(name: &str, end: &str) -> String {
+    let start = &name[..name.floor_char_boundary(LABEL_MAX_BYTES - end.len())];
+    format!("{}{end}", start.trim())
+}
+
+/// Plans choose a preset by its name, so the directory takes each name once.
+fn presets(own: &[CameraPreset]) -> Vec<Preset> {
+    let mut all: Vec<Preset> = Vec::new();
+    for CameraPreset { token, name } in own.iter().take(PRESETS_MAX) {
+        let ends = [String::new()].into_iter().chain((2..=PRESETS_MAX).map(|n| format!(" ({n})")));
+        let mut names = ends.map(|end| label(name, &end));
+        let free = names.find(|name| all.iter().all(|one| one.name != *name));
+        all.extend(free.map(|name| Preset { token: token.clone(), name }));
+    }
+    all
 }
 
 fn remarks(camera: &CameraDescription, channels: &[OnvifChannel]) -> Vec<BilingualText> {

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use axum::http::{Request, header};
-use tokio::time::timeout;
+use axum::http::{Request, StatusCode, header};
+use tokio::time::{sleep, timeout};
 use url::Url;
 use weir_core::clock_and_random::{random_bytes, wall};
 use weir_media_rules::camera::steering::SteerCommand;
@@ -14,12 +14,13 @@ use weir_onvif::{
     ANSWER_BYTES_MAX, CameraPreset, OnvifClient, OnvifFailure, OnvifProgress, SoapAnswer,
     SoapRequest,
 };
-use weir_outlets::{HttpAnswer, HttpEndpoint};
+use weir_outlets::{HttpAnswer, HttpEndpoint, HttpFailure};
 
 use crate::failure::SteerFailure;
 use crate::message::{OnvifAccess, Preset};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+const BUSY_DELAY: Duration = Duration::from_millis(200);
 
 #[derive(Debug)]
 pub(crate) enum OnvifError {
@@ -60,7 +61,7 @@ pub(super) fn login(access: &OnvifAccess) -> Option<Login> {
     access.login.clone().map(|(user, password)| Login { user, password })
 }
 
-pub(super) fn preset(own: &CameraPreset) -> Preset {
+fn preset(own: &CameraPreset) -> Preset {
     Preset { token: own.token.clone(), name: own.name.clone() }
 }
 
@@ -86,23 +87,34 @@ impl OnvifSession {
         loop {
             let random = random_bytes().map_err(|why| OnvifError::Unreached(why.to_string()))?;
             let Some(request) = self.client.request(unix_s(), random) else { return Ok(()) };
-            let HttpAnswer { status, body, challenges, .. } = self.post(request).await?;
-            let challenges: Vec<&str> = challenges.iter().map(String::as_str).collect();
-            let (status, body) = (status.as_u16(), body.as_deref().unwrap_or_default());
-            let answer = SoapAnswer { status, challenges: &challenges, body };
-            if self.client.answer(unix_s(), answer)? == OnvifProgress::Done {
+            let answer = self.post(request).await?;
+            let progress = match &answer {
+                Some(HttpAnswer { status, body, challenges, .. }) => {
+                    let challenges: Vec<&str> = challenges.iter().map(String::as_str).collect();
+                    let (status, body) = (status.as_u16(), body.as_deref().unwrap_or_default());
+                    let answer = SoapAnswer { status, challenges: &challenges, body };
+                    self.client.answer(unix_s(), answer)?
+                }
+                None => self.client.broken_off()?,
+            };
+            if progress == OnvifProgress::Done {
                 return Ok(());
+            }
+            if answer.is_some_and(|one| one.status == StatusCode::SERVICE_UNAVAILABLE) {
+                sleep(BUSY_DELAY).await;
             }
         }
     }
 
-    async fn post(&mut self, request: SoapRequest) -> Result<HttpAnswer, OnvifError> {
+    /// `None`: the camera has closed the connection without an answer.
+    async fn post(&mut self, request: SoapRequest) -> Result<Option<HttpAnswer>, OnvifError> {
         let SoapRequest { url, content_type, authorization, body } = request;
         let endpoint = match self.endpoint.take().filter(|(made_for, _)| *made_for == url) {
             Some((_, endpoint)) => endpoint,
             None => HttpEndpoint::new(&url, None)
                 .map_err(|why| OnvifError::Unreached(why.to_string()))?
                 .with_answers_up_to(ANSWER_BYTES_MAX)
+                .keeping_broken_answers()
                 .avoiding_host_services(),
         };
         let (_, endpoint) = self.endpoint.insert((url, endpoint));
@@ -113,8 +125,10 @@ impl OnvifSession {
             head = head.header(header::AUTHORIZATION, proof);
         }
         let answer = timeout(REQUEST_TIMEOUT, endpoint.answer(head, body.into_bytes())).await;
-        let answer = answer.map_err(|_| OnvifError::Unanswered)?;
-        answer.map_err(|why| OnvifError::Unreached(why.reason()))
+        match answer.map_err(|_| OnvifError::Unanswered)? {
+            Err(HttpFailure::Unanswered(Some(_))) => Ok(None),
+            answer => answer.map(Some).map_err(|why| OnvifError::Unreached(why.reason())),
+        }
     }
 }
 

@@ -17,6 +17,10 @@ pub(super) struct CameraState {
     pub(super) requests: usize,
     pub(super) logins_shown: usize,
     pub(super) refuses_login: bool,
+    pub(super) is_only_watched: bool,
+    pub(super) refusals: usize,
+    /// In place of its two presets.
+    pub(super) presets: Option<String>,
     pub(super) lacks_steps: bool,
     pub(super) stops_to_fail: u8,
 }
@@ -102,11 +106,16 @@ async fn answer(State(camera): State<TestCamera>, headers: HeaderMap, body: Stri
             [(header::WWW_AUTHENTICATE, "Digest realm=\"c\", nonce=\"n\", qop=\"auth\"")];
         return (StatusCode::UNAUTHORIZED, challenge).into_response();
     }
-    if name == "Stop" && state.stops_to_fail > 0 {
+    if (name == "Stop" || body.contains("x=\"0\" y=\"0\"")) && state.stops_to_fail > 0 {
         state.stops_to_fail -= 1;
-        return StatusCode::SERVICE_UNAVAILABLE.into_response();
+        return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     }
-    let inner = if name == "RelativeMove" && state.lacks_steps {
+    let inner = if state.is_only_watched && !name.starts_with("Get") {
+        state.refusals += 1;
+        "<Fault><Code><Value>ter:NotAuthorized</Value></Code></Fault>".to_owned()
+    } else if let ("GetPresets", Some(presets)) = (name, &state.presets) {
+        format!("<GetPresetsResponse>{presets}</GetPresetsResponse>")
+    } else if name == "RelativeMove" && state.lacks_steps {
         "<Fault><Code><Value>ter:ActionNotSupported</Value></Code></Fault>".to_owned()
     } else {
         state.done.push((name.to_owned(), body.clone()));

@@ -10,7 +10,8 @@ const HOST: &str = "127.0.0.1";
 #[test]
 fn a_movement_that_is_not_renewed_is_stopped_until_the_camera_confirms() {
     let Bench { rig, camera, .. } = &Bench::start(HOST);
-    camera.state.lock().unwrap().stops_to_fail = 1;
+    // Once as a Stop, and once as a speed of zero.
+    camera.state.lock().unwrap().stops_to_fail = 2;
     let officer = rig.person("hq.officer");
     officer.post(DOME, json!({ "action": "preset", "preset": "闸门" })).unwrap();
     assert!(camera.last_body().contains("PresetToken>p1<"));
@@ -47,6 +48,32 @@ fn a_refused_password_is_not_shown_again_for_a_minute() {
     camera.state.lock().unwrap().refuses_login = false;
     rig.advance(RENEWAL * 120);
     go().unwrap();
+}
+
+#[test]
+fn a_user_who_may_only_watch_is_not_refused_until_the_camera_locks_him_out() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    camera.state.lock().unwrap().is_only_watched = true;
+    let go = || rig.person("dispatcher").post(DOME, json!({ "action": "preset", "preset": "p2" }));
+    assert!(go().unwrap_err().detail.contains("rights"));
+    let refusals = camera.state.lock().unwrap().refusals;
+    assert!(go().unwrap_err().detail.contains("rights"));
+    assert!(refusals <= 4 && camera.state.lock().unwrap().refusals == refusals);
+}
+
+#[test]
+fn presets_with_one_name_or_a_long_one_are_described_so_that_the_directory_takes_them() {
+    let Bench { rig, camera, .. } = &Bench::start(HOST);
+    let long = "长".repeat(70);
+    let names = ["Preset", "Preset", &long, &long].into_iter().enumerate();
+    let presets =
+        names.map(|(n, name)| format!("<Preset token='{n}'><Name>{name}</Name></Preset>"));
+    camera.state.lock().unwrap().presets = Some(presets.collect::<Vec<_>>().concat());
+    let asked = json!({ "site": "HQ", "address": camera.address.to_string(), "user": "viewer" });
+    let described = serde_json::from_value(rig.person("admin").post(DESCRIPTIONS, asked).unwrap());
+    rig.apply(&crate::cli::onvif::entries(&described.unwrap(), "HQ", &"new".parse().unwrap()));
+    let presets = rig.core.directory().camera_settings("new").presets;
+    assert_eq!((presets.len(), presets[1].name.as_str()), (4, "Preset (2)"));
 }
 
 #[test]
