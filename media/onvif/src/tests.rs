@@ -260,7 +260,7 @@ fn addresses_are_read_as_people_type_them_and_as_cameras_miswrite_them() {
         assert_eq!(client.address(), "http://192.0.2.8:81/onvif/device_service");
     }
     assert!(OnvifClient::new("u:p@192.0.2.8:81:81/d", None).is_err());
-    let read = |named| crate::address::parse(named, ["rtsp", "http"]).unwrap().to_string();
+    let read = |named| address::parse(named, ["rtsp", "http"]).unwrap().to_string();
     assert_eq!(read("http://10.0.0.2:81:81/m?a=1"), "http://10.0.0.2:81/m?a=1");
     assert_eq!(read("rtsp://::ffff:10.0.0.2/profile.0"), "rtsp://10.0.0.2/profile.0");
 }

@@ -1,5 +1,6 @@
 //! An MPEG program stream (ISO/IEC 13818-1 §2.5), as recorders and GB/T 28181 devices put it into
-//! RTP. The stream map names the codecs. Private packets, such as Hikvision's 0xBD, are skipped.
+//! RTP. Parameter sets or the stream map name the codecs. Private packets, such as Hikvision's
+//! 0xBD, are skipped.
 
 use super::assembler::{Assembler, UnpackReport};
 use super::clock::SourceTime;
@@ -10,14 +11,23 @@ use crate::video::{UNIT_MAX, UnitCodec};
 const PACK: u8 = 0xba;
 const STREAM_MAP: u8 = 0xbc;
 const CLOCK_RATE: u32 = 90_000;
+const G711_RATE: u32 = 8_000;
+/// Parameter sets begin so early in a packet, behind a delimiter at most.
+const SEARCHED_BYTES_MAX: usize = 32;
 
 #[derive(Debug, Default)]
 pub(super) struct ProgramStream {
     /// Less than one packet, whose length has 16 bits.
     unread: Vec<u8>,
     video: Option<UnitCodec>,
+    /// The codec by the last parameter set, which counts before that of the map.
+    seen_video: Option<UnitCodec>,
     /// The error is a stream type that is not understood.
     sound: Option<Result<UnitCodec, u8>>,
+    /// The time of the last packet of G.711, and its samples.
+    last_g711: Option<(u32, usize)>,
+    /// The times of its G.711 count samples, as in RTP.
+    counts_samples: bool,
     /// The frame that is being collected, and its time.
     frame: Vec<u8>,
     ticks: Option<u32>,
@@ -65,7 +75,7 @@ fn sound_name(stream_type: u8) -> String {
     name.to_owned()
 }
 
-/// Some devices send no stream map, or send it under a wrong code.
+/// Some devices send no stream map, or one that says H.264 of H.265.
 fn codec_of_parameter_set(payload: &[u8]) -> Option<UnitCodec> {
     payload.windows(5).find_map(|bytes| match *bytes {
         [0, 0, 1, 0x40, 0x01] => Some(UnitCodec::H265),
@@ -104,8 +114,8 @@ impl ProgramStream {
         let mut streams = rest.get(2..rest.len().checked_sub(4)?)?;
         while let Some(&[kind, id]) = streams.split_off(..2) {
             match (kind, id) {
-                (0x1b, _) => self.video = Some(UnitCodec::H264),
-                (0x24, _) => self.video = Some(UnitCodec::H265),
+                (0x1b, _) => self.note_mapped(UnitCodec::H264),
+                (0x24, _) => self.note_mapped(UnitCodec::H265),
                 (0x0f, _) => self.sound = Some(Ok(UnitCodec::Aac)),
                 (0x90, _) => self.sound = Some(Ok(UnitCodec::Alaw)),
                 (0x91, _) => self.sound = Some(Ok(UnitCodec::Mulaw)),
@@ -120,11 +130,19 @@ impl ProgramStream {
         Some(())
     }
 
+    /// A map that changes tells of a new setting.
+    fn note_mapped(&mut self, codec: UnitCodec) {
+        if self.video.replace(codec).is_some_and(|before| before != codec) {
+            self.seen_video = None;
+        }
+    }
+
     /// A frame ends where one with another time begins.
     fn picture(&mut self, body: &[u8], into: &mut Assembler) -> Option<()> {
         let (ticks, payload) = timed_payload(body)?;
-        self.video = self.video.or_else(|| codec_of_parameter_set(payload));
-        let codec = self.video?;
+        let start = payload.get(..SEARCHED_BYTES_MAX).filter(|_| self.seen_video.is_some());
+        self.seen_video = codec_of_parameter_set(start.unwrap_or(payload)).or(self.seen_video);
+        let codec = self.seen_video.or(self.video)?;
         if ticks.is_some() && ticks != self.ticks {
             let frame = std::mem::take(&mut self.frame);
             if let Some(ticks) = std::mem::replace(&mut self.ticks, ticks) {
@@ -142,11 +160,18 @@ impl ProgramStream {
         Some(())
     }
 
-    fn sound(&self, body: &[u8], into: &mut Assembler) -> Option<()> {
+    fn sound(&mut self, body: &[u8], into: &mut Assembler) -> Option<()> {
         let (codec, (ticks, mut payload)) = (self.sound?, timed_payload(body)?);
         let codec = codec.map_err(|kind| into.unknown_sound(&sound_name(kind))).ok()?;
         let mut time = SourceTime { ticks: ticks?, rate: CLOCK_RATE };
         if codec != UnitCodec::Aac {
+            if let Some((ticks, samples)) = self.last_g711.replace((time.ticks, payload.len())) {
+                // A longer step is a loss, or else the right clock.
+                let step = time.ticks.wrapping_sub(ticks) as usize;
+                self.counts_samples = (samples > 0 && step == samples)
+                    || (self.counts_samples && step < samples * (CLOCK_RATE / G711_RATE) as usize);
+            }
+            time.rate = if self.counts_samples { G711_RATE } else { CLOCK_RATE };
             into.sound(codec, time, payload);
             return Some(());
         }

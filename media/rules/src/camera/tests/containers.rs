@@ -77,6 +77,32 @@ pub(super) fn program(key: &[u8]) -> Vec<u8> {
     [pack, map, first.concat(), rest.concat()].concat()
 }
 
+#[test]
+fn sound_in_a_program_stream_may_be_timed_in_samples() {
+    let mut bench = Bench::rtp(RtpCodec::Ps, None, true);
+    bench.take(0, &rtp(0, 0, false, &hex("000001bc000ee0ff0000000490c0000000000000")));
+    for nth in 0..7 {
+        bench.now_ms += 2;
+        bench.take(0, &rtp(1 + u16::from(nth), 0, false, &pes(0xc0, Some(16 * nth), &[0xd5; 16])));
+    }
+    let times: Vec<_> = bench.units.iter().map(|unit| unit.at_ns).collect();
+    assert_eq!(times.len(), 7);
+    assert!(times.windows(2).all(|pair| pair[1] - pair[0] == 2 * MS), "{times:?}");
+}
+
+#[test]
+fn a_program_stream_whose_map_names_the_other_codec_is_read_by_its_parameter_sets() {
+    let key = annex_b(&[&hex(SPS), &hex(PPS), &slice(&[0x65], 300)]);
+    let mut stream = program(&key);
+    let kind = stream.windows(2).position(|entry| entry == [0x1b, 0xe0]).unwrap();
+    stream[kind] = 0x24;
+    let mut bench = Bench::rtp(RtpCodec::Ps, None, true);
+    bench.take(0, &rtp(0, 0, false, &stream));
+    bench.take(0, &rtp(1, 0, false, &stream));
+    assert_eq!(bench.kinds(), [Sound, Key, Delta, Delta, Sound, Key, Delta]);
+    assert_eq!((bench.units[5].codec, &bench.units[5].bytes), (UnitCodec::H264, &key));
+}
+
 proptest! {
     #[test]
     fn a_program_stream_is_read_wherever_its_packets_cut_it(size in 1_usize..400) {
