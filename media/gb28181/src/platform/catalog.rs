@@ -2,6 +2,7 @@
 //! the others absent. Recorders also send unasked pages of one channel with a `SumNum` of 1.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
 
 use super::timers::Timer;
 use super::{ChannelKey, ListedChannel, Platform, PlatformEvent};
@@ -30,17 +31,26 @@ struct Collection {
     sn: u32,
     total: Option<u32>,
     seen: BTreeSet<GbId>,
+    /// Fingerprints. Platforms list one id twice: in two groups, or for cameras that left the
+    /// factory with it. Only an item that is the same in all is a repetition.
+    items: BTreeSet<u64>,
     skipped: u32,
 }
 
 impl Collection {
     fn received(&self) -> u32 {
-        self.skipped.saturating_add(self.seen.len() as u32)
+        self.skipped.saturating_add(self.items.len() as u32)
     }
 
     fn is_whole(&self) -> bool {
         self.total.is_some_and(|total| self.received() >= total)
     }
+}
+
+fn fingerprint(item: &CatalogItem) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    (item.id, item.parent, &item.name, &item.address, &item.civil_code).hash(&mut hasher);
+    hasher.finish()
 }
 
 impl Platform {
@@ -99,13 +109,16 @@ impl Platform {
     }
 
     pub(super) fn take_page(&mut self, device: GbId, sn: u32, page: CatalogPage) {
-        let ids: Vec<GbId> = page.items.iter().map(|item| item.id).collect();
+        let listed: Vec<_> = page.items.iter().map(|item| (item.id, fingerprint(item))).collect();
         self.take_items(device, page.items);
         let collection = self.catalogs.collections.get_mut(&device);
         let Some(collection) = collection.filter(|it| it.sn == sn) else { return };
         let before = collection.received();
-        let room = DEVICE_CHANNELS_MAX.saturating_sub(collection.seen.len());
-        collection.seen.extend(ids.into_iter().take(room));
+        let room = DEVICE_CHANNELS_MAX.saturating_sub(collection.items.len());
+        for (id, fingerprint) in listed.into_iter().take(room) {
+            collection.seen.insert(id);
+            collection.items.insert(fingerprint);
+        }
         let skipped = collection.skipped.saturating_add(page.skipped);
         collection.skipped = skipped.min(DEVICE_CHANNELS_MAX as u32);
         collection.total = collection.total.max(page.total);

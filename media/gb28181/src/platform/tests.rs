@@ -129,6 +129,19 @@ fn ten_thousand_devices_are_listed_evenly_within_thirty_seconds() {
 }
 
 #[test]
+fn a_catalogue_that_lists_one_id_twice_comes_whole_and_a_repeated_page_does_not_count() {
+    let mut bench = Bench::new(1, DeviceSettings::default());
+    let sn = bench.query();
+    let is_whole = ["闸上", "闸上", "闸下"].map(|name| {
+        let items = vec![CatalogItem::new(id(11), name)];
+        let page = CatalogPage { total: Some(2), items, skipped: 0 };
+        let out = bench.say(id(1), flow(1, 5060), sn, ManscdpBody::Catalog(page));
+        count(&out, |it| matches!(it, Out::Event(Event::CatalogEnded { is_whole: true, .. }))) > 0
+    });
+    assert_eq!(is_whole, [false, false, true]);
+}
+
+#[test]
 fn only_a_whole_answer_marks_channels_absent() {
     let mut bench = Bench::new(1, DeviceSettings::default());
     let sn = bench.query();
