@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use weir_media_rules::sip::digest::Login;
 
 use super::types::{Content, Peer};
@@ -29,6 +30,19 @@ pub(super) struct DialogHead {
     /// The Request-URI.
     target: String,
     routes: Vec<String>,
+}
+
+/// What a BYE needs to end a session that the endpoint no longer keeps.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionNote {
+    call_id: String,
+    local: String,
+    remote: String,
+    remote_tag: Option<String>,
+    target: String,
+    routes: Vec<String>,
+    /// The number of our last request.
+    pub(super) cseq: u32,
 }
 
 /// What sets one request of a dialog apart.
@@ -98,6 +112,17 @@ impl DialogHead {
             remote,
             routes: recorded_routes(&request.head),
         }
+    }
+
+    pub(super) fn note(&self, cseq: u32) -> SessionNote {
+        let Self { call_id, local, remote, remote_tag, target, routes, .. } = self.clone();
+        SessionNote { call_id, local, remote, remote_tag, target, routes, cseq }
+    }
+
+    pub(super) fn noted(peer: Peer, note: SessionNote) -> Self {
+        let SessionNote { call_id, local, remote, remote_tag, target, routes, .. } = note;
+        let (digest, user) = Default::default();
+        Self { peer, call_id, digest, user, local, remote, remote_tag, target, routes }
     }
 
     /// The head of the requests that follow a final response; of a refusal, only its ACK.

@@ -21,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_rules::sip::digest::Login;
 
+pub use dialog::SessionNote;
 pub use types::{
     Content, EndpointConfig, EndpointEvent, ExchangeId, PasswordOf, Peer, ReceivedRequest,
 };
@@ -223,6 +224,17 @@ impl Endpoint {
     /// Gives the final response. A 2xx to an INVITE or SUBSCRIBE leaves a dialog to be closed.
     pub fn respond(&self, id: ExchangeId, code: u16, content: Content) {
         self.change(|state| state.respond(id, code, content));
+    }
+
+    /// For [`Self::end_noted`]. `None`: the dialog has ended.
+    pub fn note(&self, dialog: ExchangeId) -> Option<SessionNote> {
+        self.read(|state| state.dialogs.get(&dialog).map(|kept| kept.head.note(kept.cseq)))
+    }
+
+    /// Sends a BYE for a session that only the other side may still keep.
+    pub fn end_noted(&self, peer: Peer, note: SessionNote) {
+        let cseq = note.cseq.saturating_add(1);
+        self.change(|state| state.send_bye(DialogHead::noted(peer, note), cseq));
     }
 
     /// Forgets a dialog, and ends its session by CANCEL, BYE or 480. Nothing more is told of it.
