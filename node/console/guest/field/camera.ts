@@ -1,6 +1,6 @@
 // The camera and the microphone, from the press of the button until the next.
 
-import { capture, preview, release } from '../kit/devices';
+import { capture, MicrophoneWatch, preview, release } from '../kit/devices';
 import { type Reason, reasonOf } from '../kit/obstacle';
 
 const PICTURE = { width: { ideal: 1280 }, height: { ideal: 720 }, frameRate: { ideal: 15 } };
@@ -18,6 +18,8 @@ export class Camera {
   isWanted = false;
   obstacle: Reason | null = null;
   private isOpening = false;
+  private isMicrophoneTaken = false;
+  private readonly microphoneWatch = new MicrophoneWatch();
   private facing: 'environment' | 'user' = 'environment';
 
   constructor(
@@ -34,6 +36,10 @@ export class Camera {
 
   get microphone() {
     return this.stream?.getAudioTracks()[0] ?? null;
+  }
+
+  get hasSound() {
+    return this.microphone !== null && !this.microphone.muted;
   }
 
   async start() {
@@ -60,6 +66,16 @@ export class Camera {
     const isGone = this.state === 'stalled' || this.microphone?.readyState === 'ended';
     if (isGone && this.obstacle !== 'denied') void this.open();
     else if (this.stream && this.video.paused) Promise.resolve(this.video.play()).catch(() => {});
+    const isMissed = this.isMicrophoneTaken || this.microphone?.muted;
+    if (this.state === 'on' && isMissed) void this.regainSound();
+  }
+
+  /** A recorder takes no new track, so both devices are opened again. */
+  private async regainSound() {
+    const found = await this.microphoneWatch.look(SOUND);
+    if (!found) return;
+    release(found);
+    if (this.isWanted) await this.open();
   }
 
   private close() {
@@ -73,13 +89,14 @@ export class Camera {
     if (this.isOpening) return;
     // Many phones cannot open a second camera beside the first.
     this.close();
-    [this.isOpening, this.obstacle] = [true, null];
+    [this.isOpening, this.obstacle, this.isMicrophoneTaken] = [true, null, false];
     this.events.onChange();
     try {
       const video = { ...PICTURE, facingMode: this.facing };
       // During a telephone call the microphone is taken. A picture without sound is still of use.
       const stream = await capture({ video, audio: SOUND }).catch((error) => {
         if (reasonOf(error) === 'unanswered') throw error;
+        this.isMicrophoneTaken = reasonOf(error) === 'occupied';
         return capture({ video });
       });
       this.stream = stream;

@@ -21,7 +21,7 @@ export function warningsOf({ camera, backlogState }: Unit): string[] {
   const [waiting, lost] = [say(duration(waitingMs)), say(duration(lostMs))];
   return [
     camera.obstacle && say(['摄像头：', 'Camera: ']) + say(adviceFor(camera.obstacle)),
-    camera.state === 'on' && !camera.microphone && say(WORDS.noSound),
+    camera.state === 'on' && !camera.hasSound && say(WORDS.noSound),
     fault && say(WORDS[fault]),
     waitingMs > 0 &&
       say(

@@ -6,6 +6,9 @@ import { Obstacle, type Reason, within } from './obstacle';
 const PERMISSION_TIMEOUT_MS = 30_000;
 const FIX_TIMEOUT_MS = 20_000;
 const PICTURE_TIMEOUT_MS = 8_000;
+const MICROPHONE_INTERVAL_MS = 4_000;
+/** Taking a microphone back may interrupt the picture, so it is not done again at once. */
+const MICROPHONE_REST_DELAY_MS = 20_000;
 
 const REASONS: Record<string, Reason> = {
   NotAllowedError: 'denied',
@@ -32,6 +35,22 @@ export async function capture(wanted: MediaStreamConstraints): Promise<MediaStre
     asked.then(release, () => {});
     throw error;
   });
+}
+
+/** A telephone call, or another app's sound, takes the microphone, and nothing says when it ends. */
+export class MicrophoneWatch {
+  private dueMs = 0;
+
+  /** Call it while the microphone is missed. Gives a working one, if it is time to look. */
+  async look(wanted: MediaTrackConstraints): Promise<MediaStream | null> {
+    if (document.hidden || performance.now() < this.dueMs) return null;
+    this.dueMs = Infinity;
+    const stream = await capture({ audio: wanted }).catch(() => null);
+    const isFree = stream?.getAudioTracks()[0]?.muted === false;
+    this.dueMs = performance.now() + (isFree ? MICROPHONE_REST_DELAY_MS : MICROPHONE_INTERVAL_MS);
+    if (stream && !isFree) release(stream);
+    return isFree ? stream : null;
+  }
 }
 
 /** Resolves once the picture moves: some WebViews hand out a camera that gives no frames. */

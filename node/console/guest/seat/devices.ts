@@ -1,7 +1,7 @@
 // A seat's microphone and camera. Either works without the other, and one that is not wanted is
 // given back, so that its light goes out and a telephone call can have it.
 
-import { capture } from '../kit/devices';
+import { capture, MicrophoneWatch, release } from '../kit/devices';
 import { type Reason, reasonOf } from '../kit/obstacle';
 import type { DeviceFacts } from './notices';
 
@@ -21,7 +21,8 @@ export class Device {
   }
 
   get facts(): DeviceFacts {
-    const { obstacle } = this;
+    const isSilenced = this.track?.kind === 'audio' && this.track.muted;
+    const obstacle = this.obstacle ?? (isSilenced ? 'occupied' : null);
     if (obstacle) return { state: 'unusable', obstacle };
     if (!this.isWanted) return { state: 'off', obstacle };
     return { state: this.stream ? 'on' : 'opening', obstacle };
@@ -43,6 +44,7 @@ export class Devices {
   readonly camera = new Device();
   cameras = 0;
   private readonly all = [this.microphone, this.camera];
+  private readonly microphoneWatch = new MicrophoneWatch();
   private facing: 'user' | 'environment' = 'user';
   private cameraId: string | undefined;
   private isOpening = false;
@@ -80,6 +82,7 @@ export class Devices {
     for (const device of this.all) {
       if (!device.isWanted || (mayReopen && device.track?.readyState === 'ended')) device.close();
     }
+    if (this.isMicrophoneMissed && !this.isOpening) void this.regainMicrophone();
     const missing = this.all.filter((device) => device.facts.state === 'opening');
     if (missing.length === 0 || this.isOpening) return;
     [this.isOpening, this.openedAtMs] = [true, performance.now()];
@@ -89,6 +92,20 @@ export class Devices {
       // Browsers name the cameras only to a page that has been given one.
       this.cameras = (await this.cameraIds()).length;
     });
+  }
+
+  private get isMicrophoneMissed() {
+    return this.microphone.isWanted && this.microphone.facts.obstacle === 'occupied';
+  }
+
+  /** The fault stays on the page until there is a microphone that works. */
+  private async regainMicrophone() {
+    const found = await this.microphoneWatch.look(SOUND);
+    if (!found) return;
+    if (!this.isMicrophoneMissed) return release(found);
+    this.microphone.close();
+    [this.microphone.stream, this.microphone.obstacle] = [found, null];
+    this.onChange();
   }
 
   /** Both are asked for together, so that the browser asks the person once. */

@@ -60,7 +60,7 @@ export class ReportForm {
     private readonly rounds: Rounds,
     video: HTMLVideoElement,
   ) {
-    const complain = (text: string) => writeLines(this.complaint, [text]);
+    const complain = (text: string) => writeLines(this.complaint, text ? [text] : []);
     const keepFiles = () =>
       this.draft.keepFiles({ photos: this.photos.ready, voice: this.voice.note });
     this.photos = new Photos(video, complain, keepFiles);

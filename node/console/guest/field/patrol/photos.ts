@@ -4,17 +4,30 @@ import { say } from '../../kit/language';
 import { within } from '../../kit/obstacle';
 import { element } from '../../kit/page';
 import { button } from '../parts';
+import { HEAD_BYTES, isHeif, turnOf, UPRIGHT } from './photo-file';
 
 const PHOTOS_MAX = 6;
 const SIDE_MAX_PX = 1_600;
 const QUALITY = 0.8;
 const DECODE_TIMEOUT_MS = 20_000;
+const UNREADABLE = ['这张照片打不开，请重拍。', 'This picture cannot be read. Take it again.'] as const;
+const HEIF = [
+  '浏览器打不开 HEIF 照片。请在相机设置中关闭“HEIF”或“高效格式”，或先开始回传再拍照。',
+  'This browser cannot read HEIF. Switch it off in the camera’s settings, or photograph while you send.',
+] as const;
 
-function scaled(source: CanvasImageSource, width: number, height: number): Promise<Blob> {
+class HeifError extends Error {}
+
+function scaled(
+  source: CanvasImageSource, width: number, height: number, [a, b, c, d] = UPRIGHT,
+): Promise<Blob> {
   const scale = Math.min(SIDE_MAX_PX / Math.max(width, height), 1);
   const canvas = element('canvas');
-  [canvas.width, canvas.height] = [Math.round(width * scale), Math.round(height * scale)];
-  canvas.getContext('2d')?.drawImage(source, 0, 0, canvas.width, canvas.height);
+  const [wide, high] = [Math.round(width * scale), Math.round(height * scale)];
+  [canvas.width, canvas.height] = a === 0 ? [high, wide] : [wide, high];
+  const pen = canvas.getContext('2d');
+  pen?.setTransform(a, b, c, d, canvas.width / 2, canvas.height / 2);
+  pen?.drawImage(source, -wide / 2, -high / 2, wide, high);
   return new Promise((resolve, reject) => {
     canvas.toBlob(
       (jpeg) => (jpeg ? resolve(jpeg) : reject(new Error('no picture'))),
@@ -25,12 +38,17 @@ function scaled(source: CanvasImageSource, width: number, height: number): Promi
 }
 
 async function fromFile(file: File): Promise<Blob> {
+  const head = await new Response(file.slice(0, HEAD_BYTES)).arrayBuffer();
+  // Before Chromium 81 and Safari 13.1 a picture is drawn as it is stored.
+  const turn = CSS.supports('image-orientation', 'from-image') ? UPRIGHT : turnOf(head);
   const image = element('img', { src: URL.createObjectURL(file) });
   try {
     await new Promise((resolve, reject) =>
       Object.assign(image, { onload: resolve, onerror: reject }),
     );
-    return await scaled(image, image.naturalWidth, image.naturalHeight);
+    return await scaled(image, image.naturalWidth, image.naturalHeight, turn);
+  } catch (error) {
+    throw isHeif(head) ? new HeifError() : error;
   } finally {
     URL.revokeObjectURL(image.src);
   }
@@ -84,14 +102,14 @@ export class Photos {
   }
 
   add(making: Promise<Blob>) {
-    const made = within(DECODE_TIMEOUT_MS, 'unsupported', making).catch(() => null);
+    const made = within(DECODE_TIMEOUT_MS, 'unsupported', making).catch((error) => (
+      say(error instanceof HeifError ? HEIF : UNREADABLE)
+    ));
     this.adding = this.adding
       .then(() => made)
       .then((jpeg) => {
-        if (!jpeg)
-          return this.complain(
-            say(['这张照片打不开，请重拍。', 'This picture cannot be read. Take it again.']),
-          );
+        if (typeof jpeg === 'string') return this.complain(jpeg);
+        this.complain('');
         if (this.taken.size >= PHOTOS_MAX) return;
         const image = element('img', {
           src: URL.createObjectURL(jpeg),
