@@ -2,17 +2,19 @@
 // gb28181-rs, and upper platforms whose recordings FFmpeg decodes.
 import { readFileSync } from 'node:fs';
 
+import { openFirefox } from './video-browsers.mjs';
 import { DISPATCHER_HZ, giveTelephone } from './video-field-talk.mjs';
-import { hearsTone, judge, lookAt, PATIENCE_S, sees } from './video-judge.mjs';
+import { hearsTone, judge, lookAt, PATIENCE_S, sees, signIn } from './video-judge.mjs';
 import {
   asPerson, atConsole, comesToSay, enlarge, Fake, keepSecret, keepsPresets, must, neverObjected, steers,
+  steersUnderLoad,
 } from './video-makers.mjs';
-import { cameraEntry, GB_PORT, H264, H265, KEY, SOURCES, until } from './video-sources.mjs';
+import { cameraEntry, GB_PORT, H264, H265, KEY, ORIGIN, PERSON, SOURCES, until } from './video-sources.mjs';
 import { decodes } from './video-strangers.mjs';
 
 const DEVICES = [
   { id: 'gb-hikvision', colour: [200, 40, 40], hz: 500, channels: 5, line: '--at 114.3,30.5 --quirks raw-address,short-length,own-ssrc,private-packets' },
-  { id: 'gb-dahua', colour: [40, 200, 40], hz: 700, channels: 1, line: '--maker Dahua --sip tcp --quirks talk-tcp,late-ack' },
+  { id: 'gb-dahua', colour: [40, 200, 40], hz: 700, channels: 1, line: '--maker Dahua --sip tcp --at 114.4,30.6 --quirks talk-tcp,late-ack,short-length' },
   { id: 'gb-old', colour: [40, 40, 200], hz: 900, channels: 3, line: '--keepalive-s 5 --quirks udp-only,stray-end,shuffled-pages,talk-ps', keys: 'keepalive_s = 5\n' },
   { id: 'gb-h265', colour: [200, 200, 40], hz: 1_100, channels: 2_000, line: '--sip tcp --film gb-h265.h265', video: H265 },
   { id: 'gb-foreign', colour: [200, 40, 200], channels: 1, video: H264, keys: 'subscribe_alarms = true\n' },
@@ -36,6 +38,8 @@ const upperEntry = ({ id, port }) => (
   + `server_id = "420000000020000${port}"\nsteering = true\nalarms = true\n`
   + OFFERED.map(({ id: camera, as }) => `[[gb_upper.channel]]\ncamera = "${camera}"\nid = "${as}"\n`).join('')
 );
+const ZONE = '[[zone]]\nid = "1401"\nsite = "HQ"\nname_zh = "坝顶"\nspeakers = ['
+  + `${[HIKVISION, DAHUA, OLD].map(({ id }, nth) => `{ id = "${id}", extension = "145${nth}" }`)}]\n`;
 const saidByForeign = (stage) => readFileSync(`${stage.folder}/${FOREIGN.id}.log`, 'utf8');
 
 function switchOn(stage) {
@@ -63,7 +67,7 @@ async function register(stage) {
   });
   keepSecret(stage, 'gb28181');
   await stage.enter('[[escalation]]\nsite = "HQ"\nfault_after_s = 1\n');
-  await stage.enter([...DEVICES.map(deviceEntry), ...DEVICES.map(channelEntry), ...UPPERS.map(upperEntry)].join(''));
+  await stage.enter([...DEVICES.map(deviceEntry), ...DEVICES.map(channelEntry), ...UPPERS.map(upperEntry), ZONE].join(''));
   const line = [GB_PORT, 15_093, FOREIGN.device, FOREIGN.channel, KEY, `${FOREIGN.id}.h264`];
   stage.start(FOREIGN.id, process.env.FOREIGN_GB_DEVICE, line.map(String));
   for (const { id, device, channels } of DEVICES) {
@@ -109,6 +113,7 @@ async function useEach(stage, browser) {
     if (one.video !== H265) await judge(`${id}: its loudspeaker says the dispatcher's tone`, () => talks(stage, browser, one));
     if (one !== DAHUA) continue;
     await judge(`${id}: turns while a key is held`, () => steers(browser, fake));
+    await judge(`${id}: turns on after a renewal came late`, () => steersUnderLoad(browser, fake));
     await judge(`${id}: saves a preset and goes to it`, () => keepsPresets(browser, fake));
     await browser.page.screenshot({ path: `${stage.folder}/${id}.png` });
   }
@@ -118,7 +123,54 @@ async function useEach(stage, browser) {
   });
 }
 
+async function page(stage) {
+  const since = Date.now();
+  asPerson(stage, 'page 1401 --text 请立即撤离河道 --mode real');
+  for (const { id, fake } of [HIKVISION, DAHUA, OLD]) {
+    await judge(`${id}: its loudspeaker plays a page`, async () => {
+      await fake.notes('heard', since, ({ hz }) => hz > 100);
+      await fake.notes('bye', since);
+    });
+  }
+}
+
+async function typePassword(stage, { page: screen }) {
+  const [device, since] = ['34020000001180000009', Date.now()];
+  await stage.enter(deviceEntry({ id: 'gb-typed', device }));
+  const fake = new Fake(stage, 'fake-gb-device', 'gb-typed', `--platform 127.0.0.1:${GB_PORT} --id ${device}`, 'typed-word');
+  await screen.goto(`${ORIGIN}/?typed#/admin/gb_device`);
+  await screen.getByTestId(`knocking-${device}`).locator('[data-act="password"]').click();
+  for (const field of ['first', 'second']) await screen.getByTestId(`password-${field}`).fill('typed-word');
+  await screen.screenshot({ path: `${stage.folder}/gb-password.png` });
+  await screen.getByTestId('password-go').click();
+  await screen.getByTestId('password-saved').waitFor();
+  await fake.notes('registered', since);
+}
+
+async function inFirefox(stage) {
+  const browser = await openFirefox(stage);
+  try {
+    await signIn(browser);
+    await browser.go(`${ORIGIN}/?#/pictures`);
+    await until('the wall', PATIENCE_S, () => browser.run((id) => {
+      document.querySelector('[data-testid="wall-1"]').click();
+      const place = document.querySelector('[data-testid^="wall-place-"]');
+      place.dispatchEvent(new Event('focus'));
+      place.value = id;
+      return place.value === id && place.dispatchEvent(new Event('change', { bubbles: true }));
+    }, HIKVISION.id));
+    await sees(browser, HIKVISION, 'mp4');
+  } finally {
+    await browser.close();
+  }
+}
+
 async function report(stage) {
+  await judge('gb-dahua: as a body camera it places the person who carries it', async () => {
+    asPerson(stage, `tracker add-person ${PERSON.person} --document 7`);
+    asPerson(stage, `tracker start ${PERSON.person} --hours 1 --camera ${DAHUA.id}`);
+    await comesToSay(stage, 'tracker positions', '林国栋', '30.6');
+  });
   await judge('gb-foreign: its alarm stands', async () => void await comesToSay(stage, 'alarm list', 'foreign motion'));
   await judge('gb-hikvision: after broken XML, its alarm turns it to its preset and goes up', async () => {
     HIKVISION.fake.order('broken-xml');
@@ -183,10 +235,13 @@ async function gb28181(stage) {
   await register(stage);
   await atConsole(async (browser) => {
     await useEach(stage, browser);
+    await judge('gb28181: a password typed at the console lets a device in', () => typePassword(stage, browser));
+    await page(stage);
     await report(stage);
     for (const upper of UPPERS) await watchFromAbove(stage, upper);
     await fail(stage, browser);
   });
+  await judge('gb-hikvision: is seen in Firefox', () => inFirefox(stage));
   await judge('gb28181: no fake had anything to object to', () => neverObjected([...FAKED, ...UPPERS].map(({ fake }) => fake)));
   await judge('gb28181: no password is in the log', async () => must(!readFileSync(`${stage.folder}/node.log`, 'utf8').includes(KEY), 'it is'));
 }

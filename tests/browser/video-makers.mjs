@@ -19,9 +19,9 @@ const STOP_DELAY_MAX_MS = 1_000;
 export const fakeProgram = (stage, name) => `${dirname(stage.weir)}/${name}`;
 
 export class Fake {
-  constructor(stage, program, name, line) {
+  constructor(stage, program, name, line, password = KEY) {
     this.ledger = `${stage.folder}/${name}.ledger`;
-    const args = ['--password', KEY, '--ledger', this.ledger, ...line.split(' ').filter(Boolean)];
+    const args = ['--password', password, '--ledger', this.ledger, ...line.split(' ').filter(Boolean)];
     this.process = spawn(fakeProgram(stage, program), args, { cwd: stage.folder, stdio: ['pipe', 1, 2] });
     stage.children.push(this.process);
   }
@@ -111,6 +111,35 @@ export async function steers({ page }, fake) {
   }
   must(delay < STOP_DELAY_MAX_MS, `it stopped after ${delay} ms`);
   return `(it stopped ${delay} ms after the console was cut off)`;
+}
+
+/** One renewal of a held key is so slow that later ones overtake it, and another is refused as late. */
+export async function steersUnderLoad({ page }, fake) {
+  const answers = [];
+  let sent = 0;
+  await page.route('**/steering', async (route) => {
+    const order = route.request().postDataJSON();
+    if (order?.action !== 'move' || ![2, 8].includes(sent += 1)) return route.continue();
+    if (sent === 2) await sleep(700);
+    const response = await route.fetch({ postData: { ...order, sequence: order.sequence - 1_000 } });
+    answers.push(await response.text());
+    return route.fulfill({ response });
+  });
+  try {
+    await page.getByTestId('steer-left').hover();
+    await page.mouse.down();
+    await until('both are answered', PATIENCE_S, () => answers.length === 2);
+    must(answers.every((text) => text.includes('steering-late')), answers);
+    await sleep(300);
+    const since = Date.now();
+    await fake.notes('turns', since, (line) => line.with[0] < 0);
+    const letGo = Date.now();
+    await page.mouse.up();
+    await fake.notes('stopped', letGo);
+  } finally {
+    await page.mouse.up();
+    await page.unroute('**/steering');
+  }
 }
 
 export async function keepsPresets({ page }, fake) {

@@ -1,7 +1,9 @@
 //! A recorder registers at a reservoir by GB/T 28181, and headquarters offers one of its channels
 //! to an upper platform. What the fakes write down is the judge.
 
-use std::path::PathBuf;
+mod disaster;
+
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
@@ -25,7 +27,7 @@ const OFFERED: &str = "42010000001320000001";
 const QUIRKS: &str = "raw-address,stray-end,short-length,shuffled-pages,own-ssrc,private-packets";
 const DIRECTORY: &str = r#"
 [[person]]
-id = "lin"
+id = "lin.guodong"
 name = "林国栋"
 roles = [{ role = "commander", sites = "all" }, { role = "admin", sites = "all" }]
 [[site]]
@@ -66,17 +68,17 @@ camera = "dome"
 id = "42010000001320000001"
 "#;
 
-struct Fake {
+pub(crate) struct Fake {
     process: Child,
     ledger: PathBuf,
 }
 
 impl Fake {
-    fn start(cluster: &Cluster, program: &str, line: &str) -> Result<Self> {
-        let ledger = cluster.folder().join(format!("{program}.ledger"));
+    pub(crate) fn start(folder: &Path, program: &str, line: &str) -> Result<Self> {
+        let ledger = folder.join(format!("{program}.ledger"));
         let mut command = Command::new(weir_binary()?.with_file_name(program));
         command.args(line.split(' ')).args(["--password", "secret-word", "--ledger"]).arg(&ledger);
-        command.current_dir(cluster.folder()).stdin(Stdio::piped()).kill_on_drop(true);
+        command.current_dir(folder).stdin(Stdio::piped()).kill_on_drop(true);
         Ok(Self { process: command.spawn()?, ledger })
     }
 
@@ -86,7 +88,7 @@ impl Fake {
     }
 
     /// Waits for such an event. A fake that has objected to anything has none.
-    async fn notes(&self, event: &str, fits: impl Fn(&Value) -> bool) -> Result<Value> {
+    pub(crate) async fn notes(&self, event: &str, fits: impl Fn(&Value) -> bool) -> Result<Value> {
         eventually(event, PATIENCE, async || {
             let all = std::fs::read_to_string(&self.ledger)?;
             ensure!(!all.contains("objection"), "{all}");
@@ -97,8 +99,8 @@ impl Fake {
     }
 }
 
-async fn ask(node: &Node, method: Method, path: &str, body: Value) -> Result<String> {
-    let request = local_request(method, &format!("/api/v1/{path}"), Some("lin"))
+pub(crate) async fn ask(node: &Node, method: Method, path: &str, body: Value) -> Result<String> {
+    let request = local_request(method, &format!("/api/v1/{path}"), Some("lin.guodong"))
         .header("content-type", "application/json")
         .body(if body.is_null() { String::new() } else { body.to_string() }.into())?;
     let answer = async { anyhow::Ok(HttpClient::unix(&node.socket()).await?.send(request).await?) };
@@ -108,7 +110,7 @@ async fn ask(node: &Node, method: Method, path: &str, body: Value) -> Result<Str
     Ok(text)
 }
 
-async fn comes_to_say(node: &Node, path: &str, parts: &[&str]) -> Result<()> {
+pub(crate) async fn comes_to_say(node: &Node, path: &str, parts: &[&str]) -> Result<()> {
     eventually(path, PATIENCE, async || {
         let said = ask(node, Method::GET, path, Value::Null).await?;
         ensure!(parts.iter().all(|part| said.contains(part)), "{parts:?} in {said}");
@@ -136,9 +138,10 @@ async fn open(cluster: &mut Cluster) -> Result<[Fake; 2]> {
     let (mut hq1, _) = platform(cluster, hq, "42010000002000000001", "upper-province")?;
     let (r3, listen) = platform(cluster, reservoir, "34020000002000000001", DEVICE)?;
     let province = ports::free()?.sip.to_string();
-    let upper = Fake::start(cluster, "fake-gb-upper", &format!("--listen {province} --media ."))?;
+    let upper =
+        Fake::start(cluster.folder(), "fake-gb-upper", &format!("--listen {province} --media ."))?;
     let line = format!("--platform {listen} --id {DEVICE} --channels 5 --quirks {QUIRKS}");
-    let device = Fake::start(cluster, "fake-gb-device", &line)?;
+    let device = Fake::start(cluster.folder(), "fake-gb-device", &line)?;
     let directory = cluster.folder().join("directory.toml");
     std::fs::write(&directory, DIRECTORY.replace("$UPPER", &province))?;
     hq1.command(&["init", "--profile", "lan"]).await?;
@@ -185,5 +188,20 @@ async fn a_recorder_with_quirks_is_listed_watched_from_above_and_turned_by_its_a
     comes_to_say(hq1, &channels, &["坝顶球机 5", "\"is_absent\":true"]).await?;
     upper.order(&format!("bye {OFFERED}")).await?;
     upper.notes("media_ended", |_| true).await?;
+
+    device.order("remove 1").await?;
+    device.notes("obeyed", |line| line["order"] == "remove 1").await?;
+    ask(hq1, Method::POST, &format!("gb-devices/{DEVICE}/refresh"), json!({ "site": "R3" }))
+        .await?;
+    // The reservoir does not vote, and reads another site's devices all the same.
+    comes_to_say(cluster.node("r3")?, "gb-devices?site=HQ", &["42010000002000000001"]).await?;
+    eventually("the platform is told that the camera is off", PATIENCE, async || {
+        upper.order("catalog").await?;
+        let all = std::fs::read_to_string(&upper.ledger)?;
+        let last = all.lines().rfind(|line| line.contains("\"Status\"")).unwrap_or_default();
+        ensure!(last.contains("OFF"), "{last}");
+        Ok(())
+    })
+    .await?;
     cluster.end()
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::net::IpAddr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
@@ -15,13 +15,14 @@ use weir_media_rules::paging::{
     ZoneStatus,
 };
 use weir_model::both;
-use weir_model::directory::{AutoAnswer, Speaker};
+use weir_model::directory::{AutoAnswer, Codec, Speaker};
 use weir_model::id::Extension;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 use weir_sip::{DialogNote, OutgoingCall, ReinvitePolicy};
 
 use super::PageOutcome;
 use super::call::{ANSWER_TIMEOUT, Carrier, DIAL_UP_ANSWER_TIMEOUT, DriverInput};
+use super::cameras::{CameraCarrier, CameraSpeakers};
 use super::config::{PageOrder, PagerConfig, PagerError, RandomFill};
 use super::counters::{PagerMetrics, one};
 use super::phones::SpeakerPhones;
@@ -87,6 +88,7 @@ struct OpenCall {
 
 pub(super) struct Driver<P: SpeakerPhones> {
     phones: P,
+    pub(super) cameras: Arc<OnceLock<Arc<dyn CameraSpeakers>>>,
     ports: Ports,
     random: RandomFill,
     notes: SavedPages,
@@ -127,6 +129,7 @@ impl<P: SpeakerPhones> Driver<P> {
         let (status, statuses) = watch::channel(Arc::default());
         let driver = Self {
             phones,
+            cameras: Arc::default(),
             ports,
             random,
             notes,
@@ -340,13 +343,22 @@ impl<P: SpeakerPhones> Driver<P> {
         if offered.is_empty() {
             return Err(PagingEvent::Unplayable);
         }
-        let ports = self.ports.pair().map_err(|error| {
-            tracing::warn!(
-                %error,
-                "一台喇叭未能呼叫，请检查 [sip] rtp / a loudspeaker could not be called; see to [sip] rtp"
-            );
-            PagingEvent::Unsent
-        })?;
+        let ports = open_port(&self.ports)?;
+        if let Some(cameras) = self.cameras.get().filter(|all| all.is_online(&who.id).is_some()) {
+            let codec = offered.into_iter().find(|one| matches!(one, Codec::Pcma | Codec::Pcmu));
+            let carrier = CameraCarrier {
+                cameras: cameras.clone(),
+                speaker: who.id.clone(),
+                call,
+                codec: codec.ok_or(PagingEvent::Unplayable)?,
+                player_port: ports,
+                camera_port: open_port(&self.ports)?,
+                hang_up: self.note_call(call, key, who),
+                driver: self.call_events.clone(),
+            };
+            self.tasks.spawn(carrier.run());
+            return Ok(());
+        }
         // A number that fits the signed 64 bits that some devices read.
         let session = u64::from_be_bytes(self.random.roll()) >> 2;
         let mut outgoing = OutgoingCall {
@@ -375,6 +387,16 @@ impl<P: SpeakerPhones> Driver<P> {
             (outgoing.auto_answer, outgoing.answer_within) =
                 (AutoAnswer::Device, DIAL_UP_ANSWER_TIMEOUT);
         }
+        let hang_up = self.note_call(call, key, who);
+        let (phones, driver, notes) =
+            (self.phones.clone(), self.call_events.clone(), self.notes.clone());
+        let carrier = Carrier { phones, call, outgoing, offered, ports, hang_up, driver, notes };
+        self.tasks.spawn(carrier.run());
+        Ok(())
+    }
+
+    /// Returns what hangs it up.
+    fn note_call(&mut self, call: CallId, key: &EffectKey, who: &Loudspeaker) -> CancellationToken {
         let hang_up = CancellationToken::new();
         let line = OpenCall {
             speaker: who.number.clone(),
@@ -386,11 +408,7 @@ impl<P: SpeakerPhones> Driver<P> {
         };
         self.calls.insert(call, line);
         one(&self.metrics.placed);
-        let (phones, driver, notes) =
-            (self.phones.clone(), self.call_events.clone(), self.notes.clone());
-        let carrier = Carrier { phones, call, outgoing, offered, ports, hang_up, driver, notes };
-        self.tasks.spawn(carrier.run());
-        Ok(())
+        hang_up
     }
 
     fn play(&mut self, call: CallId, times: u32) -> bool {
@@ -457,6 +475,16 @@ impl<P: SpeakerPhones> Driver<P> {
             let _nobody_waits = held.done.send((result, proof));
         }
     }
+}
+
+fn open_port(ports: &Ports) -> Result<MediaPort, PagingEvent> {
+    ports.pair().map_err(|error| {
+        tracing::warn!(
+            %error,
+            "一台喇叭未能呼叫，请检查 [sip] rtp / a loudspeaker could not be called; see to [sip] rtp"
+        );
+        PagingEvent::Unsent
+    })
 }
 
 fn ms(duration: Duration) -> u64 {

@@ -3,6 +3,7 @@
 //! next, and claims nothing of a page that an earlier life of the node began.
 
 mod call;
+mod cameras;
 mod config;
 mod counters;
 mod driver;
@@ -14,7 +15,7 @@ mod stale;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
@@ -22,9 +23,11 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_rules::paging::ZoneStatus;
+use weir_model::id::SpeakerId;
 use weir_model::journal::{EffectKey, EffectResult, Proof};
 use weir_sip::DialogNote;
 
+pub use cameras::CameraSpeakers;
 pub use config::{DialUpRoute, PageOrder, PagerConfig, PagerError, RandomFill};
 pub use counters::PagerCounters;
 pub use phones::{PhoneCall, SpeakerPhones};
@@ -53,6 +56,7 @@ pub struct Pager {
     /// Holding the notes themselves would keep their task from ending.
     open_calls: watch::Receiver<BTreeMap<u64, DialogNote>>,
     metrics: Arc<PagerMetrics>,
+    cameras: Arc<OnceLock<Arc<dyn CameraSpeakers>>>,
     tasks: TaskTracker,
 }
 
@@ -80,8 +84,19 @@ impl Pager {
             (notes.changes(), stale::StalePages { left: BTreeMap::new(), ..parts });
         let (driver, status) =
             Driver::new(phones, config, random, notes, stale, metrics.clone(), tasks)?;
+        let cameras = driver.cameras.clone();
         tasks.spawn(driver.run(inbox, stop));
-        Ok(Self { commands, status, cleared, open_calls, metrics, tasks: tasks.clone() })
+        Ok(Self { commands, status, cleared, open_calls, metrics, cameras, tasks: tasks.clone() })
+    }
+
+    /// Lets pages reach the loudspeakers of cameras. The first that are given stay.
+    pub fn reach_cameras_through(&self, cameras: Arc<dyn CameraSpeakers>) {
+        self.cameras.get_or_init(|| cameras);
+    }
+
+    /// `None`: that loudspeaker is no camera of this site.
+    pub fn is_camera_online(&self, speaker: &SpeakerId) -> Option<bool> {
+        self.cameras.get()?.is_online(speaker)
     }
 
     /// The calls of pages under way, as they change: for whoever may have to end them.

@@ -37,14 +37,23 @@ impl SoundSink {
 
     /// To be called every 20 ms. Silence goes back, so that the call does not seem dead.
     pub(crate) fn tick(&mut self, audio: &NegotiatedAudio) -> SoundFrame {
-        let law = if audio.telephone.codec == Codec::Pcmu { Law::Mu } else { Law::A };
-        let payload_type = audio.telephone.payload_type;
+        self.tick_with(audio.towards, audio.telephone.codec, audio.telephone.payload_type)
+    }
+
+    /// Like [`Self::tick`], for a sender with which nothing was negotiated.
+    pub(crate) fn tick_with(
+        &mut self,
+        sender: SocketAddr,
+        codec: Codec,
+        payload_type: u8,
+    ) -> SoundFrame {
+        let law = if codec == Codec::Pcmu { Law::Mu } else { Law::A };
         let mut datagram = [0; DATAGRAM_BYTES_MAX];
         for _ in 0..DATAGRAMS_MAX {
             let Ok((length, from)) = self.port.receive(PortKind::Rtp, &mut datagram) else { break };
             let packet = datagram.get(..length).and_then(packet::parse);
             if let Some(packet) = packet
-                && from == audio.towards
+                && from == sender
                 && packet.payload_type == payload_type
             {
                 self.buffer.put(packet.ssrc, packet.timestamp, law.decode(packet.payload));
@@ -56,7 +65,7 @@ impl SoundSink {
         let mut bytes = Vec::new();
         RtpPacket { marker: false, payload_type, seq, timestamp, ssrc, payload: &silence }
             .write(&mut bytes);
-        self.port.send(PortKind::Rtp, &bytes, audio.towards);
+        self.port.send(PortKind::Rtp, &bytes, sender);
         self.next.seq = seq.wrapping_add(1);
         self.next.timestamp = timestamp.wrapping_add(FRAME_SAMPLES as u32);
         self.buffer.take(&mut frame);

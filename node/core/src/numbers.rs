@@ -1,8 +1,8 @@
 //! What the directory says of a telephone number.
 
 use weir_model::bilingual::BilingualText;
-use weir_model::directory::{Directory, ExtensionKind, ExtensionRecord};
-use weir_model::id::{Extension, SiteId};
+use weir_model::directory::{Camera, Directory, ExtensionKind, ExtensionRecord, Speaker};
+use weir_model::id::{Extension, SiteId, SpeakerId};
 
 /// The name of a radio, a talk group or a telephone's owner, also of a removed one; empty if there
 /// is none.
@@ -66,6 +66,23 @@ pub fn name_of(directory: &Directory, number: &str) -> String {
     person.map(|person| person.name.clone()).unwrap_or_default()
 }
 
+/// A loudspeaker that has the id of a talking camera of its site is that camera's.
+pub fn speaker_camera<'a>(
+    directory: &'a Directory,
+    site: &SiteId,
+    speaker: &SpeakerId,
+) -> Option<&'a Camera> {
+    let camera = directory.cameras.get(speaker.as_str()).filter(|camera| camera.site == *site)?;
+    let talks = camera.gb_channel().is_some() && directory.camera_settings(speaker.as_str()).talks;
+    talks.then_some(camera)
+}
+
+/// Whether a loudspeaker of that site registers by SIP: it is neither dialled nor a camera's.
+pub fn speaker_registers(directory: &Directory, site: &SiteId, speaker: &Speaker) -> bool {
+    directory.dial_up(&speaker.extension).is_none()
+        && speaker_camera(directory, site, &speaker.id).is_none()
+}
+
 /// Every device of a site: telephones and loudspeakers.
 pub fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
     // A line that this node reaches itself registers nowhere.
@@ -75,7 +92,7 @@ pub fn devices(directory: &Directory, site: &SiteId) -> Vec<Extension> {
     let phones = directory.extensions.values().filter(|phone| phone.site == *site);
     let phones = phones.filter(registers).map(|phone| phone.number.clone());
     let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
-    let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
+    let speakers = speakers.filter(|speaker| speaker_registers(directory, site, speaker));
     phones.chain(speakers.map(|speaker| speaker.extension.clone())).collect()
 }
 

@@ -2,7 +2,8 @@
 //!
 //! A job may hold a secret, so it is no decision, fact or intent: it goes straight to the node that
 //! serves the site, once, and is kept nowhere on the way. A site takes jobs from its own nodes and
-//! from voters, so that a stolen node cannot redirect another site's messages.
+//! from voters, so that a stolen node cannot redirect another site's messages. Only a job that
+//! says so is answered to every node.
 
 use std::marker::PhantomData;
 use std::ops::Deref;
@@ -48,6 +49,11 @@ pub trait SiteJob: Serialize + DeserializeOwned + Send + Sync + 'static {
     const KIND: u8;
 
     fn only_reads(&self) -> bool;
+
+    /// Whether it changes nothing, and tells no more than every node may know.
+    fn is_open_to_every_node(&self) -> bool {
+        false
+    }
 
     /// Whether a node that stands by must pass it to the one that serves their site.
     fn needs_devices(&self) -> bool;
@@ -179,7 +185,8 @@ async fn take<J: SiteJob>(
     job: J,
 ) -> JobResult {
     let core: &Core = state;
-    if !trusts(core, from) {
+    let is_open = job.is_open_to_every_node() && core.sites.site_of(from).is_some();
+    if !is_open && !trusts(core, from) {
         return Err(Problem::denied(text!(
             "本节点不参与表决，不能管理其他站点；请在总部等表决节点或该站点的控制台上操作",
             "this node does not vote, so it cannot manage other sites; use the console of a \

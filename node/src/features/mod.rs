@@ -82,7 +82,13 @@ node::of_features! {
         exchange: exchange.clone(),
     },
     admin: AdminFeature = AdminApi::new(core, &exchange, services.shaper),
-    backup: BackupFeature = BackupApi::new(core, &recordings.recordings, &exchange, &messages),
+    backup: BackupFeature = BackupApi::new(
+        core,
+        &recordings.recordings,
+        &exchange,
+        &messages,
+        cameras.video.typed_passwords(),
+    ),
     areas: weir_map::area::AreaFeature = weir_map::area::Areas::new(core, &places, &tracks),
     guests: weir_guests::feature::GuestsFeature = weir_guests::Guests::new(core),
     field: weir_field::feature::FieldFeature = weir_field::FieldUnits::new(

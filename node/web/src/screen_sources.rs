@@ -101,7 +101,8 @@ fn speakers(api: &ExchangeApi, zone: &Zone) -> Vec<SpeakerView> {
     let views = zone.speakers.iter().enumerate().map(|(at, speaker)| SpeakerView {
         registered: telephony.map(|telephony| match directory.dial_up(&speaker.extension) {
             Some(_) => has_line(),
-            None => telephony.sip.is_registered(speaker.extension.as_str()),
+            None => (telephony.pager.is_camera_online(&speaker.id))
+                .unwrap_or_else(|| telephony.sip.is_registered(speaker.extension.as_str())),
         }),
         state: evidence.as_ref().and_then(|page| page.state(at)).unwrap_or("idle"),
     });

@@ -4,6 +4,7 @@
 //! here, so that whoever is left has no majority.
 
 mod apart;
+mod cameras;
 mod hotline;
 mod lan;
 mod many;

@@ -123,6 +123,9 @@ async fn founded(lan: &Lan, second: Second, program: Option<&Path>) -> Result<Cl
         let mut node = prepared(&cluster, name, second)?;
         if program.is_some() {
             node.becomes(program);
+        } else if second == Second::Beside {
+            let id = "34020000002000000001";
+            node.configure(&format!("[gb28181]\nlisten = \"{SHARED}:5070\"\nid = {id:?}"))?;
         }
         let words = match before {
             0 => ["init", "--profile", "lan"].map(str::to_owned).to_vec(),

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use super::many::{self, Death};
 use super::phones::Phones;
 use super::site::{Pair, Parts};
-use super::{apart, hotline, site};
+use super::{apart, cameras, hotline, site};
 
 /// The node that serves stands still and its cable is out: nobody hears that it is gone.
 /// Its partner goes on with every call and pages the site. Then the old one wakes with all
@@ -98,4 +98,9 @@ async fn a_busy_site_outlives_its_node() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn callers_keep_their_order_in_a_queue_whose_node_is_killed() -> Result<()> {
     hotline::outlives_its_node(Pair::open().await?).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_camera_that_turned_when_its_node_died_is_stopped_by_the_partner() -> Result<()> {
+    cameras::is_stopped_by_the_partner(Pair::open().await?).await
 }

@@ -274,6 +274,14 @@ async fn a_registered_connection_carries_long_messages_and_bursts() {
         bench.endpoint.respond(received.id, 200, Content::default());
     }
     assert_eq!(read_heads(&mut stream, 300).await.matches("SIP/2.0 200").count(), 300);
+    // Their lengths count characters, and the last never closes its root.
+    let bodies = ["<Name>水闸</Name>", "<Name>溢洪道</Name>", "<Name>cut"];
+    for (body, number) in bodies.iter().zip(1_000..) {
+        stream.write_all(request("MESSAGE", "2", number, "", body).as_bytes()).await.unwrap();
+    }
+    for body in bodies {
+        assert_eq!(bench.received().await.body, body.as_bytes());
+    }
     let id = bench.endpoint.request(peer, "1@dam", "2@dam", "MESSAGE", Content::default(), None);
     drop(stream);
     assert_eq!(bench.answered().await, (id, 503));

@@ -29,6 +29,8 @@ use crate::message::{BodyRule, Message};
 const SOURCES_MAX: usize = 8_192;
 /// How long a message may take to come in whole, or a new connection to speak.
 const MESSAGE_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long the rest of a body may take that is longer than its head says.
+const BODY_REST_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a connection may refuse to take what we write.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Connections that make room for others and have not left yet.
@@ -289,10 +291,12 @@ impl TcpConnection {
     async fn serve(&mut self) {
         let mut buffer = vec![0; 8_192];
         // When the wait began for what comes next.
-        let mut since = Instant::now();
+        let (mut since, mut last_read) = (Instant::now(), Instant::now());
         loop {
             // Asked anew after each write: it may be the 200 to a REGISTER.
+            let is_in_doubt = self.framer.is_in_doubt();
             let by = since + self.timeout();
+            let by = if is_in_doubt { by.min(last_read + BODY_REST_TIMEOUT) } else { by };
             let read = tokio::select! {
                 // One read may hold many requests, so their responses go first.
                 biased;
@@ -308,8 +312,13 @@ impl TcpConnection {
             let length = match read {
                 Ok(Ok(0) | Err(_)) => return,
                 Ok(Ok(length)) => length,
+                Err(_) if is_in_doubt => {
+                    self.framer.believe_length();
+                    0
+                }
                 Err(_) => return self.context.metrics.tcp_broken.increment(),
             };
+            last_read = Instant::now();
             if self.authenticated.load(Ordering::Relaxed) {
                 self.framer.body = self.context.rules.body;
             }

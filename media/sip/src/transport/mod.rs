@@ -1,5 +1,6 @@
 //! Datagrams and connections, both ways (RFC 3261 §18).
 
+mod body_end;
 pub(crate) mod connect;
 pub(crate) mod frame;
 pub(crate) mod hop;

@@ -1,6 +1,7 @@
 //! Pages over phones that behave like loudspeakers, with real packets, in
 //! simulated time.
 
+mod cameras;
 mod lives;
 mod pages;
 mod street;

@@ -1,5 +1,5 @@
-<!-- Passwords are no part of the directory and of no draft: they count at once. Those of people and
-     carriers are typed; those of devices are made by the node, and shown once. -->
+<!-- Passwords are no part of the directory and of no draft: they count at once. Those of people,
+     carriers and cameras are typed; those of telephones are made by the node, and shown once. -->
 <script lang="ts" module>
   import { may } from './directory.svelte';
   import { fieldsOf, type Edit } from './schema';
@@ -7,7 +7,9 @@
   export function hasPassword({ section, before }: Edit): boolean {
     if (before === null) return false;
     if (section === 'person') return may.setPasswords() && before['roles'] !== undefined;
-    return may.configure() && ['site', 'extension', 'zone', 'trunk', 'dial_up'].includes(section);
+    if (section === 'camera') return may.configure() && String(before['url']).startsWith('rtsp:');
+    const others = ['site', 'extension', 'zone', 'trunk', 'dial_up', 'gb_device', 'gb_upper'];
+    return may.configure() && others.includes(section);
   }
 </script>
 
@@ -21,7 +23,10 @@
   import { w } from './words';
 
   const TIMEOUT_MS = 60_000;
-  let { entry, onclose }: { entry: Edit; onclose: () => void } = $props();
+  /** `gb_site` is no section: it stands for a site's GB/T 28181 devices without a password. */
+  const VIDEO_SECTIONS = ['camera', 'gb_device', 'gb_site', 'gb_upper'];
+  let { entry, name, onclose }: { entry: Edit; name?: string; onclose: () => void } = $props();
+  let user = $state('');
   let first = $state('');
   let second = $state('');
   let differs = $state(false);
@@ -35,6 +40,10 @@
   const typed = $derived.by((): [string, Ask] | null => {
     const [id, body] = [encodeURIComponent(entry.id), { password: first }];
     if (entry.section === 'person') return [`people/${id}/password`, { method: 'POST', body }];
+    if (VIDEO_SECTIONS.includes(entry.section)) {
+      const owner = { of: entry.section, id: entry.id, user: user.trim() || null };
+      return ['camera-passwords', { method: 'PUT', body: { ...owner, ...body } }];
+    }
     if (entry.section === 'dial_up') {
       return [`speakers/${id}/pin`, { method: 'PUT', body: { pin: first } }];
     }
@@ -59,7 +68,7 @@
 </script>
 
 <Dialog
-  title={w('passwordOf', { name: entryName(entry) })} testid="password-dialog"
+  title={w('passwordOf', { name: name ?? entryName(entry) })} testid="password-dialog"
   {onclose} onsubmit={() => void send()}
 >
   {#if entry.section === 'person'}
@@ -75,6 +84,13 @@
   {:else if typed === null}
     <p>{w('makeWarning', { numbers: numbers.join(', ') })}</p>
   {:else}
+    {#if VIDEO_SECTIONS.includes(entry.section)}<p class="quiet">{w('sameThere')}</p>{/if}
+    {#if entry.section === 'camera'}
+      <label>
+        {w('user')}
+        <input autocomplete="off" required bind:value={user} data-testid="password-user" data-first />
+      </label>
+    {/if}
     <label>
       {w('newPassword')}
       <input

@@ -106,6 +106,11 @@ const WORDS = {
   upload: ['选择语音文件，最大 32 MiB', 'Choose a sound of up to 32 MiB'],
   password: ['密码', 'Password'],
   passwordOf: ['{name} 的密码', 'Password of {name}'],
+  user: ['用户名', 'User'],
+  sameThere: [
+    '填写设备或平台上已设的密码；这里不会更改对方的设置。',
+    'Enter the password that is set in the device or platform. It is not changed there.',
+  ],
   newPassword: ['新密码', 'New password'],
   again: ['再输一次', 'Once more'],
   mismatch: ['两次输入不一致', 'The two do not match'],

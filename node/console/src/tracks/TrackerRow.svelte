@@ -21,10 +21,13 @@
   let { tracker, list, onchange }: Props = $props();
   let asking = $state<Act | null>(null);
   let hours = $state<number | null>(null);
+  let camera = $state<string | null>(null);
   let request = $state.raw(new Requester());
   const path = $derived(`${TRACKERS_PATH}/${tracker.id}`);
   const isOwn = $derived(tracker.person === session.who?.person);
   const until = $derived(tracker.on_duty_until_ms);
+  const carried = $derived(list.body_cameras.find(({ id }) => id === tracker.camera));
+  const free = $derived(list.body_cameras.filter(({ id }) => !list.trackers.some((one) => one.camera === id)));
   const basis = $derived.by(() => {
     const { terminal: number, document, person, has_key } = tracker;
     if (number) return `${w('terminal', { number })} ${has_key ? '' : w('unregistered')}`;
@@ -33,13 +36,13 @@
   });
 
   function onclose() {
-    [asking, request] = [null, new Requester()];
+    [asking, camera, request] = [null, null, new Requester()];
     onchange();
   }
 
   async function begin() {
-    if (!await request.send(`${path}/duty`, { method: 'PUT', body: { hours } })) return;
-    if (isOwn && asking === 'begin' && !tracker.has_key) void sharing.start(tracker.id);
+    if (!await request.send(`${path}/duty`, { method: 'PUT', body: { hours, camera } })) return;
+    if (isOwn && asking === 'begin' && !tracker.has_key && !camera) void sharing.start(tracker.id);
     onclose();
   }
 
@@ -66,7 +69,7 @@
       <span class="num" class:quiet={!until}>
         {until ? w('until', { at: minute(until) }) : w('offDuty')}
       </span>
-      <p class="quiet">{siteName(tracker.site)} · {basis}</p>
+      <p class="quiet">{siteName(tracker.site)} · {basis}{carried ? ` · ${carried.name}` : ''}</p>
     </div>
     {@render act(tracker.person ? 'withdraw' : 'remove')}
     {#if !tracker.terminal && (tracker.may_start || tracker.has_key)}{@render act('app')}{/if}
@@ -107,6 +110,15 @@
           {/each}
         </select>
       </label>
+      {#if free.length > 0}
+        <label class="field">
+          {w('bodyCamera')}
+          <select bind:value={camera} data-field="camera">
+            <option value={null}>{carried?.name ?? w('noCamera')}</option>
+            {#each free as { id, name } (id)}<option value={id}>{name}</option>{/each}
+          </select>
+        </label>
+      {/if}
     {:else}<p>{w('removeWhat')}</p>{/if}
   </FormDialog>
 {/if}

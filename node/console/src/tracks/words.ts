@@ -46,6 +46,8 @@ export const w = translator({
   begin: ['开始出勤', 'Begin duty'],
   extend: ['更改时长', 'Change its end'],
   end: ['结束出勤', 'End duty'],
+  bodyCamera: ['携带的记录仪（上报位置）', 'Body camera that reports the position'],
+  noCamera: ['不携带', 'None'],
   lasts: ['共享位置的时长', 'Share the position'],
   shiftEnd: ['到本班结束（{at}）', 'until the shift ends ({at})'],
   hours: ['{n} 小时', 'for {n} hours'],

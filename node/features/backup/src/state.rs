@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use axum::extract::State;
+use weir_cameras::passwords::typed::TypedPassword;
+use weir_core::site_table::SiteTable;
 use weir_core::state::Core;
 use weir_exchange::state::ExchangeApi;
 use weir_messages::state::MessagesApi;
@@ -32,6 +34,7 @@ impl BackupApi {
         recordings: &Arc<Recordings>,
         exchange: &Arc<ExchangeApi>,
         messages: &Arc<MessagesApi>,
+        camera_passwords: &SiteTable<TypedPassword>,
     ) -> Self {
         Self {
             core: core.clone(),
@@ -44,6 +47,7 @@ impl BackupApi {
                 recordings,
                 exchange.telephony.as_deref(),
                 &messages.outlets,
+                camera_passwords,
             ),
             failed_disks: FailedDisks::default(),
         }

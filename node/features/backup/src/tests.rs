@@ -33,7 +33,14 @@ fn rig(settings: Value) -> (Rig, Arc<DailyBackup>) {
             Recordings::new(config.data.clone(), core.records.clone(), core.sites.clone());
         let messages = MessageServices::start(&config, &core.records, &recordings.files);
         let messages = Arc::new(MessagesApi::new(core, messages));
-        BackupApi::new(core, &recordings, &ExchangeApi::without_telephones(core), &messages)
+        let passwords = weir_core::site_table::SiteTable::open(&core.config.data, "");
+        BackupApi::new(
+            core,
+            &recordings,
+            &ExchangeApi::without_telephones(core),
+            &messages,
+            &passwords,
+        )
     });
     rig.serve::<BackupFeature>(Arc::new(BackupApi { backup: backup.clone(), ..api }));
     (rig, backup)

@@ -35,7 +35,9 @@ impl Feature for CamerasFeature {
 
     fn start(_: &Arc<VideoApi>, _: &Tasks) {}
 
-    fn maintain(_: &Arc<VideoApi>, _: &Tasks) {}
+    fn maintain(api: &Arc<VideoApi>, tasks: &Tasks) {
+        tasks.spawn_until_stopped(crate::api::passwords::keep_comparing(api.clone()));
+    }
 
     async fn metrics(api: &VideoApi) -> VideoMetrics {
         metrics::measure(api)

@@ -1,11 +1,11 @@
 //! The paths of this feature in the API, and to whom each is open.
 
 use weir_core::config::edge::GuestService;
-use weir_http::rights::Access;
+use weir_http::rights::{Access, configure, needs};
 use weir_http::route::signature::Header;
-use weir_http::route::{DELETE, GET, OPTIONS, PATCH, POST, Route, both, guest, socket};
+use weir_http::route::{DELETE, GET, OPTIONS, PATCH, POST, PUT, Route, both, guest, socket};
 
-use crate::api::{cameras, pushing, watching};
+use crate::api::{cameras, passwords, pushing, watching};
 use crate::state::VideoApi;
 
 const AGE: &str = "how long ago it was taken, in ms";
@@ -16,7 +16,11 @@ pub fn routes() -> Vec<Route<VideoApi>> {
         "摄像机",
         "cameras and field units, and how it stands with those that are watched at this node",
     );
-    [list]
+    let password = both(PUT, passwords::PATH, needs(configure), passwords::set).summary(
+        "摄像机或视频平台的密码",
+        "the password of a camera, a GB/T 28181 device or an upper platform, which its site keeps",
+    );
+    [list, password.people_only()]
         .into_iter()
         .chain(watching_routes())
         .chain(pushing_routes())

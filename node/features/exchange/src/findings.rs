@@ -1,6 +1,7 @@
 //! What `weir doctor` is told of devices, lines and the pair.
 
 use weir_core::numbers;
+use weir_core::numbers::speaker_registers;
 use weir_model::cluster::State as Agreed;
 use weir_model::directory::{Dialled, Directory, ExtensionKind};
 use weir_ops::doctor::{Device, LockedOut, Partner, Snapshot};
@@ -52,7 +53,7 @@ pub(crate) fn devices(api: &ExchangeApi, agreed: &Agreed, serves: bool) -> Vec<D
     let registers = |number| directory.trunk(number).servers.is_empty();
     let phones = phones.filter(|one| one.kind != ExtensionKind::Trunk || registers(&one.number));
     let speakers = directory.zones_of(site).flat_map(|zone| &zone.speakers);
-    let speakers = speakers.filter(|speaker| directory.dial_up(&speaker.extension).is_none());
+    let speakers = speakers.filter(|speaker| speaker_registers(directory, site, speaker));
     let speakers = speakers.map(|speaker| (&speaker.extension, true, false));
     let phones = phones.map(|phone| (&phone.number, false, phone.kind == ExtensionKind::Trunk));
     phones

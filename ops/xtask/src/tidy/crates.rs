@@ -91,7 +91,14 @@ const FEATURE_ARROWS: [(&str, &[&str]); 15] = [
     ("weir-patrols", &["weir-field", "weir-plans", "weir-water"]),
     (
         "weir-backup",
-        &["weir-admin", "weir-exchange", "weir-messages", "weir-patrols", "weir-recordings"],
+        &[
+            "weir-admin",
+            "weir-cameras",
+            "weir-exchange",
+            "weir-messages",
+            "weir-patrols",
+            "weir-recordings",
+        ],
     ),
 ];
 

@@ -29,7 +29,7 @@ impl Device {
             let mut body = document("Response", "Catalog", &sn, &self.agent.id, &list);
             body.extend(self.has(Quirk::StrayEnd).then_some(0));
             let mut request = self.agent.request(&mut self.dialog(), "MESSAGE");
-            if self.has(Quirk::ShortLength) && !self.agent.is_tcp {
+            if self.has(Quirk::ShortLength) {
                 request = request.with("Content-Length", body.len() - 60);
             }
             let response = self.agent.ask(&request.carrying(MANSCDP, body), self.platform).await?;

@@ -42,7 +42,7 @@ enum Quirk {
     RawAddress,
     /// An item is closed twice, and the body ends in NUL (1320).
     StrayEnd,
-    /// Over UDP, `Content-Length` of a catalogue's page is too small (920).
+    /// `Content-Length` of a catalogue's page is too small (920).
     ShortLength,
     /// The catalogue's pages come backwards, and one comes twice.
     ShuffledPages,

@@ -207,6 +207,7 @@ async fn tokens_get_no_more_than_their_person(
         "POST /secrets",
         "POST /kits/R5/token",
         "PUT /trunks/1900/password",
+        "PUT /camera-passwords",
         "PUT /outlets/sms",
         "PUT /speakers/1411/pin",
         "GET /session/elsewhere",

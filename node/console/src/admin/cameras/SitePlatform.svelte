@@ -12,12 +12,14 @@
   import EntryDialog from '../EntryDialog.svelte';
   import { READ_INTERVAL_MS } from '../outlets/outlet';
   import type { SiteAnswers } from '../outlets/site-answers.svelte';
+  import PasswordDialog from '../PasswordDialog.svelte';
   import type { Edit } from '../schema';
   import { BATCH_MAX, type Devices } from './contract';
   import { w } from './words';
 
   let { site = $bindable(), answers }: { site: string; answers: SiteAnswers<Devices> } = $props();
   let adding = $state.raw<Edit | null>(null);
+  let secretOf = $state.raw<{ entry: Edit; name?: string } | null>(null);
   const answer = $derived(answers.bySite.get(site));
   const schema = $derived(directory.schemas['gb_device']);
   const entries = $derived(new Map(directory.entries('gb_device').map((one) => [one.id, one])));
@@ -28,6 +30,12 @@
   function hostAndPort({ listen, announced }: NonNullable<Devices['platform']>) {
     const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(listen) ?? [];
     return { host: announced ?? (['0.0.0.0', '::'].includes(host) ? w('nodeAddress') : host), port };
+  }
+
+  function setCommonPassword() {
+    const known = live.sites.find(({ id }) => id === site);
+    const name = w('withoutOwn', { site: known ? named(known) : site });
+    secretOf = { entry: { section: 'gb_site', id: site, before: {}, after: {} }, name };
   }
 
   $effect(() => {
@@ -55,6 +63,11 @@
         <div><dt>{w('server')}</dt><dd class="num">{host}</dd></div>
         <div><dt>{w('port')}</dt><dd class="num">{port}</dd></div>
       </dl>
+      {#if may.configure()}
+        <button type="button" data-testid="gb-common-password" onclick={setCommonPassword}>
+          {w('commonPassword')}
+        </button>
+      {/if}
     {:else if answer}<span class="quiet grow">{w('platformOff')}</span>{/if}
   </div>
   {#if knocking.length > 0}
@@ -63,6 +76,7 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <ul tabindex="0" aria-label={title} data-testid="gb-knocking">
       {#each knocking as { id, address, agent, reason, count, last_ms }, at (`${id} ${at}`)}
+        {@const entry = entries.get(id)}
         <li class="row" data-testid="knocking-{id}">
           <b class="num">{id}</b>
           <span class="num">{address}</span>
@@ -77,6 +91,10 @@
             >
               {w('add')}<span class="sr"> {id}</span>
             </button>
+          {:else if entry?.before && may.configure()}
+            <button type="button" data-act="password" onclick={() => (secretOf = { entry })}>
+              {w('setPassword')}<span class="sr"> {id}</span>
+            </button>
           {/if}
         </li>
       {/each}
@@ -86,6 +104,7 @@
 {#if adding && schema}
   <EntryDialog {schema} entry={adding} focus="name" onclose={() => (adding = null)} />
 {/if}
+{#if secretOf}<PasswordDialog {...secretOf} onclose={() => (secretOf = null)} />{/if}
 
 <style>
   .platform, li {

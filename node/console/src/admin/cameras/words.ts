@@ -22,14 +22,11 @@ export const w = translator({
   ],
   knocking: ['被拒绝注册的设备（{n}）', 'Devices that were refused ({n})'],
   not_listed: ['尚未添加', 'Not listed'],
-  no_password: [
-    '未设密码：请写入节点的摄像机凭据文件',
-    'No password: write one into the node’s [cameras] secrets',
-  ],
-  wrong_password: [
-    '密码不对：请核对设备和节点的摄像机凭据文件',
-    'Wrong password: compare the device with the node’s [cameras] secrets',
-  ],
+  no_password: ['未设密码', 'No password is set here'],
+  wrong_password: ['密码不对：与这里设置的不一致', 'Its password is not the one that is set here'],
+  setPassword: ['设置密码', 'Set its password'],
+  commonPassword: ['通用密码', 'Common password'],
+  withoutOwn: ['{site}未单设密码的国标设备', 'the devices of {site} that have none'],
   tries: ['{n} 次，最近一次：{ago}', 'Tries: {n}, the last {ago}'],
   add: ['添加', 'Add'],
   drafted: ['已在草稿中', 'In the draft'],
@@ -89,9 +86,9 @@ export const w = translator({
   password: ['密码', 'Password'],
   describe: ['读取通道', 'Read its channels'],
   loginOnce: [
-    '密码只用于这次读取，不保存。添加后，请把用户名和密码按摄像机编号写入该站节点的摄像机凭据文件。',
-    'The password is used once and not kept. After adding a camera, write its login under its id '
-      + 'into [cameras] secrets at the site’s node.',
+    '密码只用于这次读取，不保存。添加并发布后，请在该摄像机一行点“密码”保存。',
+    'The password is used once and not kept. Once a camera is added and published, '
+      + 'press Password in its row.',
   ],
   second: ['子码流', 'Second stream'],
   sound: ['声音', 'Sound'],

@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::time::timeout;
 use weir_consensus::live::LiveScope;
+use weir_core::numbers::speaker_registers;
 use weir_http::input::known_site;
 use weir_http::problem::Problem;
 use weir_model::directory::Directory;
@@ -24,15 +25,17 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct LoudspeakerCount {
-    /// Without those that are dialled, which never register.
+    /// Without those that are dialled or part of a camera, which never register.
     total: usize,
     /// `None`: the site did not answer.
     online: Option<usize>,
 }
 
 fn registering(directory: &Directory, site: &SiteId) -> Vec<Extension> {
-    let all = directory.zones_of(site).flat_map(|zone| &zone.speakers).map(|one| &one.extension);
-    all.filter(|number| directory.dial_up(number).is_none()).cloned().collect()
+    let all = directory.zones_of(site).flat_map(|zone| &zone.speakers);
+    all.filter(|one| speaker_registers(directory, site, one))
+        .map(|one| one.extension.clone())
+        .collect()
 }
 
 pub(crate) async fn publish(api: Arc<AdminApi>) {

@@ -16,8 +16,10 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use tokio::sync::watch;
+use weir_cameras::passwords::typed::TypedPassword;
 use weir_core::config::Config;
 use weir_core::files::site_files::{FOLDER, SiteFiles};
+use weir_core::site_table::SiteTable;
 use weir_core::sites::Sites;
 use weir_exchange::telephony::Telephony;
 use weir_exchange::telephony::site_tables::SiteTables;
@@ -39,6 +41,7 @@ pub struct Copies {
     /// `None`: the node has no telephones.
     tables: Option<SiteTables>,
     outlets: SiteOutlets,
+    camera_passwords: SiteTable<TypedPassword>,
     secret_files: SecretFiles,
     master_keys: MasterKeys,
     inventory: Mutex<Inventory>,
@@ -55,6 +58,7 @@ impl Copies {
         recordings: &Arc<Recordings>,
         telephony: Option<&Telephony>,
         outlets: &SiteOutlets,
+        camera_passwords: &SiteTable<TypedPassword>,
     ) -> Arc<Self> {
         let (folder, files) = (config.data.join(FOLDER), recordings.files.clone());
         Arc::new(Self {
@@ -66,6 +70,7 @@ impl Copies {
             recordings: recordings.clone(),
             tables: telephony.map(SiteTables::of),
             outlets: outlets.clone(),
+            camera_passwords: camera_passwords.clone(),
             inventory: Mutex::default(),
             listed: watch::Sender::default(),
             settings: Mutex::default(),

@@ -70,13 +70,15 @@ impl KeeperCursor {
 }
 
 impl Copies {
-    /// A node without telephones or secret files has nothing to copy until an outlet is set up,
-    /// and nothing to fetch unless its disk replaces another.
+    /// A node without telephones or secret files has nothing to copy until an outlet or a
+    /// camera's password is set, and nothing to fetch unless its disk replaces another.
     async fn wait_for_outlets(&self) {
         let mut outlets = self.outlets.table.subscribe();
+        let mut passwords = self.camera_passwords.subscribe();
         let mut recovery = self.recordings.records.recovery_changes();
         tokio::select! {
             _ = outlets.wait_for(|all| !all.is_empty()) => {}
+            _ = passwords.wait_for(|all| !all.is_empty()) => {}
             _ = recovery.wait_for(|now| now.restoring.is_some() || now.record.loss.is_some()) => {}
         }
     }
@@ -94,13 +96,15 @@ impl Copies {
         let (mut key, mut files, mut files_at) = (None, Vec::new(), Instant::now());
         let mut outlets = self.outlets.table.subscribe();
         outlets.mark_changed();
-        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL).on(outlets.clone());
+        let mut passwords = self.camera_passwords.subscribe();
+        let mut wakeup = self.sites.wakeup(LOOK_INTERVAL).on(outlets.clone()).on(passwords.clone());
         if let Some(changes) = &changes {
             wakeup = changes.add_to(wakeup);
         }
         loop {
             let mut has_changed = changes.as_mut().is_some_and(|changes| changes.take());
             has_changed |= outlets.borrow_and_update().has_changed();
+            has_changed |= passwords.borrow_and_update().has_changed();
             if Instant::now() >= files_at {
                 let read = self.read_secret_files().await;
                 has_changed |= read != files;
@@ -164,7 +168,8 @@ impl Copies {
 
     fn own_settings(&self, files: &[Setting]) -> Vec<Setting> {
         let tables = self.tables.iter().flat_map(|tables| tables.settings());
-        tables.chain(self.outlets.table.settings()).chain(files.iter().cloned()).collect()
+        let tables = tables.chain(self.outlets.table.settings());
+        tables.chain(self.camera_passwords.settings()).chain(files.iter().cloned()).collect()
     }
 
     fn count_single(
@@ -319,6 +324,7 @@ impl Copies {
             None => Ok(()),
         };
         kept = kept.and(self.outlets.table.take_back(&opened).await);
+        kept = kept.and(self.camera_passwords.take_back(&opened).await);
         if is_new && !opened.is_empty() {
             let files = self.secret_files.clone();
             kept = kept.and(spawn_blocking(move || files.take_back(&opened)).await.ok()?);

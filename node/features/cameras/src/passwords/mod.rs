@@ -4,6 +4,8 @@
 //! names no host, that is the one in the directory at that time. The file also has the passwords of
 //! GB/T 28181 devices and upper platforms, which no camera is ever sent.
 
+pub mod typed;
+
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
@@ -14,10 +16,13 @@ use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use weir_core::config::Config;
+use weir_core::site_table::SiteTable;
 use weir_core::text_file;
 use weir_model::id::{CameraId, Hash};
-use weir_model::text;
+use weir_model::{both, text};
 use weir_video::camera::host_of;
+
+use self::typed::{PasswordOwner, TypedPassword};
 
 /// Longest file that is read.
 const FILE_BYTES: u64 = 1 << 20;
@@ -159,6 +164,7 @@ pub(crate) struct CameraPasswords {
     hosts: PathBuf,
     known: Arc<Mutex<PasswordFileState>>,
     saved: watch::Sender<()>,
+    pub(crate) typed: SiteTable<TypedPassword>,
 }
 
 impl CameraPasswords {
@@ -174,7 +180,26 @@ impl CameraPasswords {
             known.was_never_read = true;
             known.take(read(file));
         }
-        Self { file, hosts, known: Arc::new(Mutex::new(known)), saved: watch::Sender::new(()) }
+        let remedy = both!("请重新执行 weir camera password", "run weir camera password again");
+        let (known, typed) = (Arc::new(Mutex::new(known)), SiteTable::open(&config.data, remedy));
+        Self { file, hosts, known, saved: watch::Sender::new(()), typed }
+    }
+
+    fn typed(&self, owner: PasswordOwner, id: &str) -> Option<TypedPassword> {
+        self.typed.entries().get(&owner.key(id)).filter(|one| !one.password.is_empty()).cloned()
+    }
+
+    /// `None`: nothing was typed, so the file counts.
+    fn typed_for_host(&self, owner: PasswordOwner, id: &str, url: &str) -> Option<CameraLogin> {
+        let (typed, host) = (self.typed(owner, id)?, host_of(url)?);
+        Some(match same_host(&typed.host, &host) {
+            true => CameraLogin { login: Some((typed.user, typed.password)), other_host: None },
+            false => CameraLogin { login: None, other_host: Some(host) },
+        })
+    }
+
+    pub(crate) fn announce(&self) {
+        self.saved.send_replace(());
     }
 
     fn known(&self) -> MutexGuard<'_, PasswordFileState> {
@@ -183,18 +208,26 @@ impl CameraPasswords {
 
     /// What may be sent to a camera at this address.
     pub(crate) fn of(&self, camera: &CameraId, url: &str) -> CameraLogin {
-        self.for_host(camera, url, CameraSecret::login)
+        let typed = self.typed_for_host(PasswordOwner::Camera, camera.as_str(), url);
+        typed.unwrap_or_else(|| self.for_host(camera, url, CameraSecret::login))
     }
 
     pub(crate) fn of_device(&self, id: &str) -> Option<String> {
         let known = self.known();
-        let password = |name: &str| known.entries.get(name)?.password();
-        password(id).or_else(|| password(EVERY_DEVICE)).map(|one| one.password.clone())
+        let password = |owner, name: &str| {
+            let typed = self.typed(owner, name).map(|one| one.password);
+            typed.or_else(|| Some(known.entries.get(name)?.password()?.password.clone()))
+        };
+        password(PasswordOwner::GbDevice, id)
+            .or_else(|| password(PasswordOwner::GbSite, EVERY_DEVICE))
     }
 
     pub(crate) fn of_upper(&self, id: &str, address: SocketAddr) -> Option<String> {
-        let name = CameraId::new(format!("{UPPER_PREFIX}{id}")).ok()?;
-        let allowed = self.for_host(&name, &format!("rtsp://{address}/"), CameraSecret::password);
+        let url = format!("rtsp://{address}/");
+        let allowed = self.typed_for_host(PasswordOwner::GbUpper, id, &url).or_else(|| {
+            let name = CameraId::new(format!("{UPPER_PREFIX}{id}")).ok()?;
+            Some(self.for_host(&name, &url, CameraSecret::password))
+        })?;
         allowed.login.map(|(_, password)| password)
     }
 

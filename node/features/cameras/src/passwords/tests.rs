@@ -172,3 +172,24 @@ fn passwords_of_devices_and_platforms_are_sent_to_no_camera() {
     assert!(refused.contains("line 2"), "{refused}");
     std::fs::remove_dir_all(&site.folder).unwrap();
 }
+
+#[test]
+fn typed_passwords_read_as_they_were_written() {
+    use weir_model::codec::{decode, encode};
+    record_samples::check("camera-passwords", encode::<typed::TypedPasswordsMessage>, decode);
+    record_samples::check_json::<TypedPassword>("camera-password");
+}
+
+#[tokio::test]
+async fn a_typed_login_goes_before_the_file_and_only_to_the_host_that_it_was_typed_for() {
+    let mut site = Site::new("typed-login");
+    site.save("user = 'file'\npassword = 'old'\nhost = '*'");
+    let (user, password, host) = ("weir".into(), "new".into(), "10.0.0.9".into());
+    let typed = TypedPassword { user, password, host, set_ms: weir_model::id::WallMs(1) };
+    let key = PasswordOwner::Camera.key(site.gates.as_str());
+    site.open().typed.merge([(key, typed)].into()).await.unwrap();
+    let passwords = site.open();
+    assert_eq!(passwords.of(&site.gates, OLD).login, Some(("weir".into(), "new".into())));
+    let moved = CameraLogin { login: None, other_host: Some("10.0.0.66".into()) };
+    assert_eq!(passwords.of(&site.gates, NEW), moved);
+}

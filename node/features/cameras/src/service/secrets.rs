@@ -1,11 +1,13 @@
-//! What other features may read of the cameras' file of secrets.
+//! What other features may read of the cameras' secrets.
 
 use std::net::SocketAddr;
 
 use tokio::sync::watch;
+use weir_core::site_table::SiteTable;
 use weir_model::id::CameraId;
 
 use super::NodeVideo;
+use crate::passwords::typed::TypedPassword;
 
 impl NodeVideo {
     /// The user and password that may be sent to the host of `url`, which is an rtsp address.
@@ -23,7 +25,11 @@ impl NodeVideo {
         self.passwords.of_upper(id, address)
     }
 
-    /// Changes whenever the file has been read anew.
+    pub fn typed_passwords(&self) -> &SiteTable<TypedPassword> {
+        &self.passwords.typed
+    }
+
+    /// Changes whenever the file has been read anew, or a password was typed.
     pub fn password_changes(&self) -> watch::Receiver<()> {
         self.passwords.changes()
     }

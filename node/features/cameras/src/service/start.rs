@@ -100,12 +100,17 @@ impl NodeVideo {
 
     /// Takes up passwords of the site's cameras when somebody saves them.
     async fn follow(self, passwords: CameraPasswords) {
+        let mut typed = passwords.typed.subscribe();
         while !self.stop.is_cancelled() {
             let view = self.sites.agreed.borrow().clone();
             let cameras = view.state.directory.cameras.values();
             let cameras = cameras.filter(|camera| camera.site == self.sites.own);
             let cameras: Vec<_> =
                 cameras.map(|camera| (camera.id.clone(), camera.url.clone())).collect();
+            if typed.borrow_and_update().has_changed() {
+                passwords.announce();
+                self.videos.passwords_saved();
+            }
             let passwords = passwords.clone();
             if let Ok(true) = spawn_blocking(move || passwords.reload(&cameras)).await {
                 self.videos.passwords_saved();

@@ -10,6 +10,7 @@ use tokio::time::{Instant, sleep};
 use weir_cameras::service::NodeVideo;
 use weir_consensus::site::SiteView;
 use weir_core::numbers::name_of;
+use weir_core::numbers::speaker_registers;
 use weir_core::records::Records;
 use weir_core::records::alarms::NewAlarm;
 use weir_core::sites::Sites;
@@ -81,9 +82,11 @@ impl EquipmentWatch {
 
     fn speakers(&self, directory: &Directory, sip: &Sip) -> Vec<NewAlarm> {
         let lost = directory.zones_of(&self.sites.own).filter_map(|zone| {
-            let numbers = zone.speakers.iter().map(|speaker| &speaker.extension);
-            let registering = numbers.filter(|number| directory.dial_up(number).is_none());
-            let count = registering.filter(|number| !sip.is_registered(number.as_str())).count();
+            // A camera that is lost has an alarm of its own.
+            let registering =
+                zone.speakers.iter().filter(|one| speaker_registers(directory, &zone.site, one));
+            let count =
+                registering.filter(|one| !sip.is_registered(one.extension.as_str())).count();
             let zh = format!("{}有 {count} 个喇叭离线；请检查其电源和网络", zone.name_zh);
             let en = format!(
                 "{}: loudspeakers offline: {count}; check their power and network",

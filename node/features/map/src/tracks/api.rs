@@ -13,7 +13,7 @@ use weir_http::input::limited;
 use weir_http::problem::{Problem, conflict};
 use weir_model::directory::Directory;
 use weir_model::geo::Point;
-use weir_model::id::{PersonId, RecordId};
+use weir_model::id::{CameraId, PersonId, RecordId};
 use weir_model::text;
 
 use super::record::{Enrolment, FieldDuty, Tracker, TrackerChange, key_hash, spell_key};
@@ -48,6 +48,9 @@ pub(super) struct TrackerReceipt {
 pub(super) struct FieldDutyRequest {
     /// Up to 24 for a person and 720 for a vehicle. Without it, until the site's shift ends.
     pub(super) hours: Option<u32>,
+    /// One of `body_cameras`, which is carried and reports the position. Without it, a duty that
+    /// is extended keeps its camera.
+    pub(super) camera: Option<CameraId>,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -222,7 +225,11 @@ pub(super) async fn begin_duty(
     };
     let from = tracks.duty(&named.tracker).map_or_else(wall, |lasting| lasting.from);
     let duty = FieldDuty { from, until, node: tracks.sites.me };
-    named.write(&tracks, TrackerChange::DutyBegun { duty }).await?;
+    if let Some(camera) = &request.camera {
+        tracks.require_free(camera, named.id).await?;
+    }
+    let camera = request.camera.or_else(|| tracks.camera_of(&named.tracker).cloned());
+    named.write(&tracks, TrackerChange::DutyBegun { duty, camera }).await?;
     Ok(Json(FieldDutyReceipt { until_ms: until.0 }))
 }
 

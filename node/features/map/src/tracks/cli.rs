@@ -7,7 +7,7 @@ use weir_http::cli::client::Client;
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
 use weir_http::tr;
-use weir_model::id::PersonId;
+use weir_model::id::{CameraId, PersonId};
 use weir_model::text;
 
 use super::api::{FieldDutyReceipt, FieldDutyRequest, NewTracker, TrackerKey, TrackerReceipt};
@@ -49,6 +49,9 @@ pub enum TrackerCommand {
         /// How long it lasts; without it, until the shift ends / 小时数，不填则到本班结束
         #[arg(long)]
         hours: Option<u32>,
+        /// A body camera that is carried and reports the position / 携带并上报位置的执法记录仪
+        #[arg(long)]
+        camera: Option<CameraId>,
     },
     /// End a duty, and forget the position / 结束出勤并清除位置
     Stop(TrackerArgs),
@@ -114,8 +117,8 @@ pub async fn run(command: TrackerCommand) -> Result<()> {
         TrackerCommand::AddVehicle { target, name, terminal } => {
             add(&target, NewTracker::Vehicle { name, terminal }).await
         }
-        TrackerCommand::Start { which, hours } => {
-            let (path, request) = (which.path("/duty").await?, FieldDutyRequest { hours });
+        TrackerCommand::Start { which, hours, camera } => {
+            let (path, request) = (which.path("/duty").await?, FieldDutyRequest { hours, camera });
             let duty: FieldDutyReceipt = client(&which.target).put_json(&path, &request).await?;
             show(which.target.asking.output, &duty, |duty| duty_text(Some(duty.until_ms)))
         }

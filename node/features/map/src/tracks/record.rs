@@ -12,7 +12,7 @@ use weir_core::records::searched::{FactKind, Searched};
 use weir_model::bilingual::BilingualText;
 use weir_model::directory::Directory;
 use weir_model::format::THIRD_LEVEL;
-use weir_model::id::{Hash, NodeId, PersonId, SiteId, WallMs};
+use weir_model::id::{CameraId, Hash, NodeId, PersonId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
 
 pub(super) const TRACKER: Declaration<TrackerRecord> = Declaration {
@@ -50,6 +50,9 @@ pub(super) enum TrackerChange {
     Enrolled,
     DutyBegun {
         duty: FieldDuty,
+        /// A body camera that reports for the tracker during this duty.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        camera: Option<CameraId>,
     },
     DutyEnded,
     KeyIssued {
@@ -104,13 +107,15 @@ pub(super) struct Tracker {
     pub(super) sites: BTreeSet<SiteId>,
     pub(super) revision: u64,
     pub(super) duty: Revocable<FieldDuty>,
+    /// It counts only while the duty lasts.
+    pub(super) camera: Revocable<CameraId>,
     pub(super) key: Revocable<Hash>,
 }
 
 impl Tracker {
     pub(super) fn new(of: Enrolment, [label, terminal]: [String; 2]) -> Self {
         let (sites, duty, key) = ([of.site.clone()].into(), Revocable::UNSET, Revocable::UNSET);
-        Self { of, label, terminal, sites, revision: 0, duty, key }
+        Self { of, label, terminal, sites, revision: 0, duty, camera: Revocable::UNSET, key }
     }
 
     pub(super) fn event(&self, change: TrackerChange) -> TrackerEvent {
@@ -151,7 +156,10 @@ impl RecordState for TrackerRecord {
         match change {
             TrackerChange::Enrolled => {}
             TrackerChange::Heard => _ = tracker.sites.insert(entry.site),
-            TrackerChange::DutyBegun { duty } => tracker.duty.set(revision, entry.node, Some(duty)),
+            TrackerChange::DutyBegun { duty, camera } => {
+                tracker.duty.set(revision, entry.node, Some(duty));
+                tracker.camera.set(revision, entry.node, camera);
+            }
             TrackerChange::DutyEnded => tracker.duty.set(revision, entry.node, None),
             TrackerChange::KeyIssued { hash } => tracker.key.set(revision, entry.node, Some(hash)),
             TrackerChange::KeyRevoked => tracker.key.set(revision, entry.node, None),
@@ -204,11 +212,20 @@ fn sentence(
             &format!("登记共享位置的书面同意 {label}"),
             &format!("written consent {label} to share positions recorded"),
         ),
-        TrackerChange::DutyBegun { duty } => {
+        TrackerChange::DutyBegun { duty, camera } => {
+            let camera = camera.as_ref().map(|id| {
+                about
+                    .directory
+                    .cameras
+                    .get(id)
+                    .map_or_else(|| id.to_string(), |one| one.name.clone())
+            });
+            let zh = camera.as_ref().map(|name| format!("，携带“{name}”")).unwrap_or_default();
+            let en = camera.map(|name| format!(", carries “{name}”")).unwrap_or_default();
             let end = site_time(about.directory, &entry.site, duty.until, "%m-%d %H:%M");
             by(
-                &format!("出勤，共享位置至 {end}"),
-                &format!("on duty, shares positions until {end}"),
+                &format!("出勤{zh}，共享位置至 {end}"),
+                &format!("on duty{en}, shares positions until {end}"),
             )
         }
         TrackerChange::DutyEnded => by("结束出勤，停止共享位置", "off duty, shares no positions"),

@@ -13,8 +13,9 @@ use weir_http::decision::author;
 use weir_http::problem::Problem;
 use weir_http::rights::may_command;
 use weir_model::directory::{Directory, Person};
-use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
+use weir_model::id::{CameraId, PersonId, RecordId, SiteId, WallMs};
 
+use super::device::{BodyCamera, body_cameras};
 use super::record::Tracker;
 use super::service::{Tracks, duty_key};
 use super::sighting::{LastPosition, ReportFault};
@@ -57,6 +58,8 @@ pub(super) struct TrackerLine {
     /// An app has been given a key, or the terminal has registered.
     pub(super) has_key: bool,
     pub(super) on_duty_until_ms: Option<u64>,
+    /// The body camera that is carried on this duty.
+    pub(super) camera: Option<CameraId>,
     /// Whether the reader may begin a duty and get a key.
     pub(super) may_start: bool,
 }
@@ -66,6 +69,8 @@ pub(super) struct TrackerList {
     pub(super) trackers: Vec<TrackerLine>,
     /// Whether the reader may add vehicles and written consents at this node's site.
     may_add: bool,
+    /// The cameras whose GB/T 28181 device is asked for positions.
+    body_cameras: Vec<BodyCamera>,
     /// When a duty ends that is begun without hours.
     shift_ends_ms: u64,
     /// The ports at which this node takes reports, if they are open.
@@ -166,6 +171,7 @@ pub(super) async fn trackers(
         terminal: filled(&one.terminal),
         has_key: one.key.value.is_some(),
         on_duty_until_ms: tracks.duty(one).map(|duty| duty.until.0),
+        camera: tracks.camera_of(one).cloned(),
         may_start: one.may_start(&directory, who),
     };
     let own =
@@ -175,6 +181,7 @@ pub(super) async fn trackers(
     Ok(Json(TrackerList {
         trackers,
         may_add: who.is_none_or(|who| may_command(&directory, who, &tracks.sites.own).is_ok()),
+        body_cameras: body_cameras(&directory),
         shift_ends_ms: tracks.shift_ends().0,
         osmand_port: tracks.config.tracking.osmand.map(|at| at.port()),
         jt808_port: tracks.config.tracking.jt808.map(|at| at.port()),

@@ -4,6 +4,7 @@
 use weir_core::records::RecordChange;
 use weir_dispatch::plan::{EffectAction, EffectOrder};
 use weir_exchange::api::trunks;
+use weir_media::paging::Pager;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::directory::{Contact, Directory, ExtensionKind};
 use weir_model::format::THIRD_LEVEL;
@@ -19,14 +20,18 @@ const NAMED_MAX: usize = 12;
 /// Tells a drill which zones and people a real order would not reach now.
 pub struct Readiness {
     people: People,
-    has_speakers: bool,
+    /// `None`: the node has no loudspeakers.
+    pager: Option<Pager>,
     has_siren_box: bool,
 }
 
 impl Readiness {
     pub fn new(people: People, devices: &ZoneDevices) -> Self {
-        let has_speakers = matches!(devices, ZoneDevices::Speakers(_));
-        Self { people, has_speakers, has_siren_box: matches!(devices, ZoneDevices::SirenBox(_)) }
+        let pager = match devices {
+            ZoneDevices::Speakers(speakers) => Some(speakers.pager.clone()),
+            ZoneDevices::SirenBox(_) | ZoneDevices::None => None,
+        };
+        Self { people, pager, has_siren_box: matches!(devices, ZoneDevices::SirenBox(_)) }
     }
 
     /// `is_siren`: the order's sound is missing or broken.
@@ -103,16 +108,14 @@ impl Readiness {
         if self.has_siren_box {
             return is_broadcast.then(|| BilingualText::read(NO_LOUDSPEAKERS));
         }
-        if !self.has_speakers {
-            return Some(BilingualText::read(NO_DEVICE));
-        }
+        let Some(pager) = &self.pager else { return Some(BilingualText::read(NO_DEVICE)) };
         let all = &directory.zones.get(zone)?.speakers;
-        let off =
-            all.iter().map(|one| &one.extension).filter(|number| match directory.dial_up(number) {
-                Some(_) => !self.has_line(directory),
-                None => !self.is_on_line(directory, number.as_str()),
-            });
-        let off: Vec<&str> = off.map(|number| number.as_str()).collect();
+        let off = all.iter().filter(|one| match directory.dial_up(&one.extension) {
+            Some(_) => !self.has_line(directory),
+            None => !(pager.is_camera_online(&one.id))
+                .unwrap_or_else(|| self.is_on_line(directory, one.extension.as_str())),
+        });
+        let off: Vec<&str> = off.map(|one| one.extension.as_str()).collect();
         let (count, of) = (off.len(), all.len());
         let named = off.into_iter().take(NAMED_MAX).collect::<Vec<_>>().join(", ");
         match (count, of) {

@@ -40,7 +40,7 @@ const NO_VOICE: &str = both!(
 
 #[derive(Clone)]
 pub struct Speakers {
-    pager: Pager,
+    pub(super) pager: Pager,
     feeds: LiveFeeds,
     live_speakers: LiveSpeakers,
     pins: TrunkPasswords,

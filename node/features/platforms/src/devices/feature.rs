@@ -17,7 +17,7 @@ use weir_ops::{Counted, Metrics, Scrape};
 use super::jobs::DevicesJob;
 use super::state::{LabelCounters, Platforms};
 use super::table::KnownDevice;
-use super::{alarms, api, running};
+use super::{alarms, api, movements, running};
 
 const NAMED_MAX: usize = 5;
 
@@ -73,6 +73,7 @@ impl Feature for DevicesFeature {
 
     fn endpoints(platforms: &Arc<Platforms>, registry: &mut Registry) {
         site_job::serve::<DevicesJob>(platforms, registry);
+        movements::endpoints(platforms, registry);
     }
 
     fn start(_: &Arc<Platforms>, _: &Tasks) {}
@@ -136,8 +137,8 @@ pub(super) fn findings(platforms: &Platforms) -> Vec<Finding> {
         about(
             "gb-password",
             &lacking,
-            "没有密码；请写入 [cameras] secrets",
-            "have no password; add it to [cameras] secrets",
+            "没有密码；请用 weir camera password 设置",
+            "have no password; set it with weir camera password",
         ),
         about(
             "gb-offline",

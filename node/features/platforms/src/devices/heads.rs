@@ -45,7 +45,9 @@ async fn send(
         None => way_to(platforms, camera)?,
     };
     if matches!(command, PtzCommand::Move { .. }) && !is_stop {
-        platforms.moving.begin(camera, key);
+        let address =
+            platforms.table().devices.get(&key.device).map(|one| one.facts.address.clone());
+        platforms.moving.begin(camera, key, address.flatten().unwrap_or_default());
     }
     let sent = driver.command(key, ChannelCommand::Steer(command));
     Ok(timeout(CONFIRMATION_TIMEOUT, sent).await.ok().flatten())

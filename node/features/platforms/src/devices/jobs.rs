@@ -57,6 +57,10 @@ impl SiteJob for DevicesJob {
         !matches!(self, Self::Refresh { .. })
     }
 
+    fn is_open_to_every_node(&self) -> bool {
+        self.only_reads()
+    }
+
     fn needs_devices(&self) -> bool {
         true
     }

@@ -18,14 +18,20 @@ pub(super) async fn run(
     mut reported: mpsc::Receiver<(ChannelKey, MobilePosition)>,
 ) {
     while let Some((ChannelKey { device, channel }, position)) = reported.recv().await {
-        let Some(grid) = platforms.listing().devices.get(&device).map(|one| one.grid) else {
+        let listing = platforms.listing();
+        let Some(grid) = listing.devices.get(&device).map(|one| one.grid) else {
             continue;
         };
         // Makers ship one channel id in every device, so the device's own id goes first.
         let own = (!device.is_folder()).then_some(device);
         let listed = platforms.channels_of(device).contains_key(&channel).then_some(channel);
         let ids: Vec<String> = own.into_iter().chain(listed).map(|id| id.to_string()).collect();
-        platforms.tracks.take_from_device(&ids, report(&position, grid)).await;
+        // A device that reports under its own id speaks for all its channels.
+        let cameras: Vec<_> = match channel == device {
+            true => listing.cameras_of(device).cloned().collect(),
+            false => listing.cameras_at(ChannelKey { device, channel }).to_vec(),
+        };
+        platforms.tracks.take_from_device(&cameras, &ids, report(&position, grid)).await;
     }
 }
 

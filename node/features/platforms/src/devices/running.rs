@@ -45,9 +45,7 @@ pub(super) async fn run(platforms: Arc<Platforms>, tasks: Tasks) {
     };
     // A device that is refused because it came too early may wait minutes for its next try.
     load(&platforms, &platforms.listing()).await;
-    movements::load(&platforms).await;
-    tasks.spawn_until_stopped(movements::keep_saving(platforms.clone()));
-    tasks.spawn_until_stopped(movements::stop_abandoned(platforms.clone()));
+    tasks.spawn_until_stopped(movements::run(platforms.clone()));
     tasks.spawn_until_stopped(alarms::run(platforms.clone(), alarmed));
     let (driver, mut events) = open(&platforms, config, &tasks).await;
     let (positions, placed) = mpsc::channel(REPORTS_WAITING_MAX);

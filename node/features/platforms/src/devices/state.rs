@@ -45,7 +45,7 @@ pub struct Platforms {
     pub(super) files: DeviceFiles,
     pub(super) driver: OnceLock<PlatformDriver>,
     /// Changes when a device comes or goes.
-    pub(super) presence: watch::Sender<()>,
+    pub(crate) presence: watch::Sender<()>,
     pub(super) presets: broadcast::Sender<(ChannelKey, Vec<PtzPreset>)>,
     pub(super) moving: MovingCameras,
     table: Mutex<DeviceTable>,
@@ -72,7 +72,7 @@ impl Platforms {
             driver: OnceLock::new(),
             presence: watch::Sender::new(()),
             presets: broadcast::Sender::new(PRESET_LISTS_MAX),
-            moving: MovingCameras::default(),
+            moving: MovingCameras::open(&core.config.data),
             table: Mutex::default(),
             status: Mutex::default(),
             listing: Mutex::default(),
@@ -92,6 +92,15 @@ impl Platforms {
 
     pub(crate) fn channel_of(&self, camera: &CameraId) -> Option<ChannelKey> {
         listing::channel_of(self.directory().cameras.get(camera)?)
+    }
+
+    /// Its device is online, and does not say that the channel is off or gone.
+    pub(crate) fn is_channel_online(&self, key: ChannelKey) -> bool {
+        self.table().devices.get(&key.device).is_some_and(|device| {
+            let channel = device.channels.get(&key.channel);
+            device.is_online
+                && channel.is_none_or(|one| !one.is_absent && one.is_online != Some(false))
+        })
     }
 
     pub(super) fn table(&self) -> MutexGuard<'_, DeviceTable> {

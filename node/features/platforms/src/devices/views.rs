@@ -60,12 +60,12 @@ fn why_offline(device: &KnownDevice, has_password: bool) -> BilingualText {
             "the site has too many devices; move some to a lower platform or another site"
         ),
         _ if !has_password => text!(
-            "没有它的密码；请写入站点节点的凭据文件（[cameras] secrets）",
-            "it has no password; add one to [cameras] secrets at the site's node"
+            "没有它的密码；请在控制台设置，或用 weir camera password",
+            "it has no password; set one in the console, or with weir camera password"
         ),
         _ if refusal == Some(GbKnockReason::WrongPassword) => text!(
-            "密码不符；请核对设备上的密码与凭据文件",
-            "its password is wrong; compare the device's with [cameras] secrets"
+            "密码不符；请在设备上和这里重新设置同一个密码",
+            "its password is wrong; set the same one again in the device and here"
         ),
         _ if device.facts.has_signed_off => text!("设备已自行注销", "it has signed off"),
         _ if device.facts.address.is_none() => text!(
@@ -114,7 +114,7 @@ fn fault_while_online(device: &KnownDevice, now_ms: u64) -> Option<BilingualText
 
 impl Platforms {
     /// The driver, if the device is online.
-    pub(super) fn driver_of(&self, device: GbId) -> Option<PlatformDriver> {
+    pub(crate) fn driver_of(&self, device: GbId) -> Option<PlatformDriver> {
         let is_online = self.table().devices.get(&device).is_some_and(|one| one.is_online);
         self.driver().filter(|_| is_online)
     }

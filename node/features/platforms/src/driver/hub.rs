@@ -11,10 +11,12 @@ use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_gb28181::id::GbId;
+use weir_gb28181::manscdp::{Manscdp, ManscdpBody};
 use weir_gb28181::platform::{
-    ChannelCommand, ChannelKey, LiveKey, Platform, PlatformInput, SenderFilter, SessionId,
-    SubscriptionTopic, TalkFault, TalkMedia,
+    ChannelCommand, ChannelKey, DeviceFlow, LiveKey, Platform, PlatformInput, SenderFilter,
+    SessionId, SubscriptionTopic, TalkFault, TalkMedia,
 };
+use weir_gb28181::ptz::PtzCommand;
 use weir_sip::endpoint::{EndpointEvent, ExchangeId};
 use weir_video::camera::Invitation;
 
@@ -32,7 +34,10 @@ pub(super) enum HubOrder {
     Remove(GbId),
     Step(PlatformInput),
     Command(ChannelKey, ChannelCommand, oneshot::Sender<u16>),
+    StopUnregistered(ChannelKey, SocketAddr, oneshot::Sender<u16>),
     Talk(ChannelKey, Talker),
+    /// Ends the talk through this channel.
+    Interrupt(ChannelKey),
     /// The source with this number is closed.
     Unwatch(LiveKey, u64),
 }
@@ -76,6 +81,8 @@ pub(super) struct PlatformHub {
     pub(super) stop: CancellationToken,
     pub(super) registers: BTreeMap<GbId, LastRegister>,
     pub(super) devices_at: BTreeMap<SocketAddr, GbId>,
+    /// The last way by which each listed device has spoken without being registered.
+    pub(super) unregistered: BTreeMap<GbId, DeviceFlow>,
     pub(super) purposes: BTreeMap<ExchangeId, RequestPurpose>,
     pub(super) sessions: BTreeMap<SessionId, MediaSession>,
     pub(super) subscriptions: BTreeMap<(GbId, SubscriptionTopic), DeviceSubscription>,
@@ -108,6 +115,7 @@ impl PlatformHub {
             stop,
             registers: BTreeMap::new(),
             devices_at: BTreeMap::new(),
+            unregistered: BTreeMap::new(),
             purposes: BTreeMap::new(),
             sessions: BTreeMap::new(),
             subscriptions: BTreeMap::new(),
@@ -167,6 +175,7 @@ impl PlatformHub {
             HubOrder::Remove(device) => {
                 self.accounts.lock().remove(&device);
                 self.forget_register(device);
+                self.unregistered.remove(&device);
                 self.step(PlatformInput::Remove(device));
             }
             HubOrder::Step(input) => self.step(input),
@@ -179,9 +188,34 @@ impl PlatformHub {
                     self.purposes.insert(request, RequestPurpose::Command(reply));
                 }
             }
+            HubOrder::StopUnregistered(key, address, reply) => {
+                self.stop_unregistered(key, address, reply);
+            }
+            HubOrder::Interrupt(key) => {
+                if let Some(talker) = self.talkers.remove(&key) {
+                    let _gone = talker.end.send(TalkFault::Busy);
+                }
+            }
             HubOrder::Talk(key, talker) => self.talk(key, talker),
             HubOrder::Unwatch(key, number) => self.unwatch(key, number),
         }
+    }
+
+    fn stop_unregistered(
+        &mut self,
+        key: ChannelKey,
+        address: SocketAddr,
+        reply: oneshot::Sender<u16>,
+    ) {
+        let heard = self.unregistered.get(&key.device).copied();
+        let heard = heard.filter(|flow| flow.address.ip() == address.ip());
+        let flow = heard.unwrap_or(DeviceFlow { address, connection: None });
+        // Devices pass over a command whose number they have just seen.
+        let sn = u32::try_from(self.now_ms() % 1_000_000).unwrap_or(0) + 1_000_000;
+        let stop = Manscdp { sn, device: key.channel, body: ManscdpBody::Ptz(PtzCommand::STOP) };
+        self.last_message = None;
+        self.send_message(key.channel, flow, &stop);
+        self.purposes.extend(self.last_message.map(|id| (id, RequestPurpose::Command(reply))));
     }
 
     fn admit(&mut self, device: GbId, account: DeviceAccount) {

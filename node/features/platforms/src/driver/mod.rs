@@ -187,6 +187,23 @@ impl PlatformDriver {
         status.await.ok()
     }
 
+    /// Stops a camera whose device is not registered here, at the address that it had or on the way
+    /// by which that host has spoken for it since. Returns the same as [`Self::command`].
+    pub async fn stop_unregistered(&self, key: ChannelKey, address: SocketAddr) -> Option<u16> {
+        let (reply, status) = oneshot::channel();
+        self.order(HubOrder::StopUnregistered(key, address, reply)).await;
+        status.await.ok()
+    }
+
+    /// Like [`Self::talk`], and ends what the loudspeaker is saying.
+    ///
+    /// # Errors
+    /// The step that failed.
+    pub async fn page(&self, key: ChannelKey) -> Result<TalkLine, TalkFault> {
+        self.order(HubOrder::Interrupt(key)).await;
+        self.talk(key).await
+    }
+
     /// Asks a device to fetch sound for its loudspeaker. Each step has a timeout of 10 s.
     ///
     /// # Errors

@@ -117,7 +117,7 @@ impl PlatformHub {
         Content::new(MANSCDP, message.write(charset.unwrap_or_default()))
     }
 
-    fn send_message(&mut self, to: GbId, flow: DeviceFlow, message: &Manscdp) {
+    pub(super) fn send_message(&mut self, to: GbId, flow: DeviceFlow, message: &Manscdp) {
         let device = self.devices_at.get(&flow.address).copied().unwrap_or(to);
         let request = self.request(to, flow, "MESSAGE", self.xml(device, message));
         self.last_message.get_or_insert(request);

@@ -29,8 +29,12 @@ impl PlatformHub {
                     _ => Err(403),
                 };
                 match input {
-                    Ok(input @ PlatformInput::Message { from, .. }) => {
+                    Ok(input @ PlatformInput::Message { from, flow, .. }) => {
                         self.step(input);
+                        match self.platform.flow(from) {
+                            Some(_) => self.unregistered.remove(&from),
+                            None => self.unregistered.insert(from, flow),
+                        };
                         self.follow(from);
                     }
                     Ok(input) => self.step(input),

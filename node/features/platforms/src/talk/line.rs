@@ -19,6 +19,7 @@ use weir_model::id::CameraId;
 use weir_model::{Text, text};
 
 use super::packer::TalkPacker;
+use super::pages::PagedCameras;
 use super::refusal::CameraTalkRefusal as Refusal;
 use crate::devices::Platforms;
 use crate::driver::TalkLine;
@@ -54,7 +55,11 @@ pub struct Loudspeakers {
 weir_core::extends!(Loudspeakers, platforms: Platforms);
 
 impl Loudspeakers {
+    /// Also lets the site's pages reach the cameras.
     pub fn new(platforms: &Arc<Platforms>, exchange: &ExchangeApi) -> Self {
+        if let Some(telephony) = &exchange.telephony {
+            telephony.pager.reach_cameras_through(Arc::new(PagedCameras(platforms.clone())));
+        }
         let phones = exchange.telephony.as_ref().and_then(|telephony| telephony.phones.clone());
         Self { platforms: platforms.clone(), phones, lines: Mutex::default() }
     }

@@ -10,16 +10,18 @@ use weir_gb28181::platform::TalkMedia;
 use weir_gb28181::sdp::{GbPayload, GbTransport};
 use weir_http::problem::Problem;
 use weir_media::intersite::CallEvent;
-use weir_media::rtp::Ports;
+use weir_media::paging::CameraSpeakers;
+use weir_media::rtp::{Ports, g711};
 use weir_media::softphone::{PhoneParts, Ring, SoftphoneLimits, Softphones};
 use weir_model::codec::{decode, encode};
 use weir_model::id::CallId;
 
 use super::api::{CameraTalkReply, CameraTalkRequest};
 use super::packer::TalkPacker;
+use super::pages::PagedCameras;
 use super::{CameraTalkFeature, Loudspeakers, line};
-use crate::upper::tests::peer::{SipPeer, between, proof, socket};
-use crate::upper::tests::{Bench, DEVICE, OWN, PASSWORD};
+use crate::upper::tests::peer::{SipPeer, between, socket};
+use crate::upper::tests::{Bench, DEVICE, OWN, register};
 
 const TALK: &str = "/api/v1/cameras/tower/talk";
 const SILENCE: u8 = 0xd5;
@@ -64,23 +66,6 @@ fn start(has_telephones: bool) -> (Bench, Arc<Loudspeakers>) {
     let speakers = Arc::new(speakers);
     bench.rig.serve::<CameraTalkFeature>(speakers.clone());
     (bench, speakers)
-}
-
-fn register(bench: &Bench) -> SipPeer<'_> {
-    let (device, uri) = (SipPeer::new(bench, DEVICE), format!("sip:{OWN}@3402000000"));
-    let officer = bench.rig.person("admin");
-    let listed = || officer.get("/api/v1/gb-devices?site=HQ").unwrap()["devices"][0].take();
-    bench.rig.until("the device is admitted", || listed()["has_password"] == true);
-    bench.rig.advance(Duration::from_secs(1));
-    let challenge = device.request("REGISTER", OWN, "Expires: 3600\r\n", "");
-    let nonce = between(&challenge, "nonce=\"", "\"");
-    let login = format!(
-        "Expires: 3600\r\nAuthorization: Digest username=\"{DEVICE}\", realm=\"3402000000\", \
-         nonce=\"{nonce}\", uri=\"{uri}\", response=\"{}\"\r\n",
-        proof(DEVICE, PASSWORD, nonce, &uri)
-    );
-    assert_eq!(&device.request("REGISTER", OWN, &login, "")[8..11], "200");
-    device
 }
 
 /// Opens the line as a device would have it. Returns its number, the answer to the device's
@@ -165,4 +150,31 @@ fn a_line_that_nobody_dials_is_silent_and_ends_after_a_minute() {
     bench.rig.advance(Duration::from_secs(60));
     device.accept(&["BYE sip:"]);
     assert!(!speakers.phones.as_ref().unwrap().is_ready(&number));
+}
+
+#[test]
+fn a_page_takes_the_loudspeaker_from_a_dispatcher_and_is_heard() {
+    let (bench, speakers) = start(true);
+    let (rig, cameras) = (&bench.rig, PagedCameras(bench.platforms.clone()));
+    let is_online = |speaker: &str| cameras.is_online(&speaker.parse().unwrap());
+    assert_eq!(["tower", "horn"].map(is_online), [Some(false), None]);
+    let device = register(&bench);
+    let _talk = open(&bench, &speakers, &device);
+    assert_eq!(is_online("tower"), Some(true));
+
+    let mut opening = tokio::task::JoinSet::new();
+    rig.block_on(async { opening.spawn(cameras.open("tower".parse().unwrap())) });
+    device.accept(&["BYE sip:"]);
+    device.accept(&["<CmdType>Broadcast<"]);
+    let (loudspeaker, at) = socket();
+    let answer = device.invite(OWN, "127.0.0.1", &format!("audio {} RTP/AVP 8", at.port()));
+    device.follow(&answer, "ACK");
+    let frames = rig.block_on(opening.join_next()).unwrap().unwrap().unwrap();
+    [0; 2].into_iter().for_each(|_| frames.try_send([g711::a_decode(0x2a); 160]).unwrap());
+    let mut heard = [0; 2_000];
+    rig.until("a packet comes", || loudspeaker.recv(&mut heard).is_ok());
+    assert_eq!(heard[12..332], [0x2a; 320]);
+    assert!(speakers.lines().is_empty());
+    drop(frames);
+    device.accept(&["BYE sip:"]);
 }

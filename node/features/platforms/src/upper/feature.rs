@@ -12,9 +12,9 @@ use weir_model::bilingual::BilingualText;
 use weir_ops::doctor::{Code, Snapshot, warning};
 use weir_ops::{Metrics, Scrape};
 
-use super::api;
 use super::service::Uppers;
 use super::status::UpperState;
+use super::{api, liveness};
 
 #[derive(Debug, Default)]
 pub struct UpperMetrics {
@@ -61,6 +61,7 @@ impl Feature for UpperFeature {
 
     fn maintain(uppers: &Arc<Uppers>, tasks: &Tasks) {
         tasks.spawn(|stop| uppers.clone().keep_links(stop));
+        tasks.spawn_until_stopped(liveness::publish(uppers.platforms.clone()));
     }
 
     async fn metrics(uppers: &Uppers) -> UpperMetrics {

@@ -7,6 +7,7 @@ pub mod cli;
 mod feature;
 mod heads;
 mod link;
+mod liveness;
 mod offer;
 mod packer;
 mod picture;

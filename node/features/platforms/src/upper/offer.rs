@@ -1,12 +1,12 @@
 //! What an upper platform learns of the directory's cameras and of their alarms.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use weir_dispatch::alarm::RaisedAlarm;
 use weir_gb28181::id::GbId;
 use weir_gb28181::manscdp::{CatalogItem, DeviceAlarm, GbPlace, PtzPreset};
 use weir_model::directory::{Camera, CameraSettings, Directory, GbUpper, Level};
-use weir_model::id::SiteId;
+use weir_model::id::CameraId;
 
 use crate::driver::local_time;
 
@@ -26,12 +26,11 @@ pub(super) struct OfferedChannel {
 
 pub(super) type OfferedChannels = BTreeMap<GbId, OfferedChannel>;
 
-/// A channel is online while its site can be reached: a camera itself is known only while watched.
 pub(super) fn offered_channels(
     directory: &Directory,
     upper: &GbUpper,
     own_id: GbId,
-    is_reached: impl Fn(&SiteId) -> bool,
+    offline: &BTreeSet<CameraId>,
 ) -> OfferedChannels {
     let channels = upper.channels.iter().filter_map(|offered| {
         let id = GbId::parse(offered.id.as_str())?;
@@ -43,7 +42,7 @@ pub(super) fn offered_channels(
             civil_code: id.domain().chars().take(6).collect(),
             address: directory.sites.get(&camera.site)?.name_zh.clone(),
             parent: Some(own_id),
-            is_online: Some(is_reached(&camera.site)),
+            is_online: Some(!offline.contains(&camera.id)),
             place: point.map(|point| GbPlace { longitude: point.lon(), latitude: point.lat() }),
             ptz_type: Some(if upper.steering && settings.steers { DOME } else { FIXED }),
             ..CatalogItem::new(id, &camera.name)

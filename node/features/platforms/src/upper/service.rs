@@ -10,12 +10,13 @@ use tokio_util::sync::CancellationToken;
 use weir_core::files::site_files::lock;
 use weir_gb28181::id::GbId;
 use weir_model::directory::{Directory, GbUpper};
-use weir_model::id::{SiteId, UpperId};
+use weir_model::id::{CameraId, UpperId};
 use weir_model::text;
 use weir_steering::SteeringApi;
 
 use super::alarms::UpperAlarms;
 use super::link::{self, LinkParts, UpperAccount};
+use super::liveness::{OfferedStates, offered_cameras};
 use super::offer::{OfferedChannels, offered_channels};
 use super::status::{SharedProgress, UpperReport, UpperState};
 use crate::devices::Platforms;
@@ -23,7 +24,7 @@ use crate::devices::Platforms;
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct Uppers {
-    platforms: Arc<Platforms>,
+    pub(super) platforms: Arc<Platforms>,
     steering: Arc<SteeringApi>,
     progress: Mutex<BTreeMap<UpperId, SharedProgress>>,
 }
@@ -76,18 +77,19 @@ impl Uppers {
     pub(super) async fn keep_links(self: Arc<Self>, stop: CancellationToken) {
         let mut wakeup = self.sites.wakeup(LOOK_INTERVAL).on(self.records.alarm_changes());
         let (mut links, mut tasks) = (BTreeMap::new(), JoinSet::new());
-        let mut read_from: Option<(Arc<Directory>, BTreeSet<SiteId>)> = None;
+        let mut read_from: Option<(Arc<Directory>, BTreeSet<CameraId>)> = None;
+        let (mut offered, mut states) = (Vec::new(), OfferedStates::default());
         let (mut wanted, mut alarms) = (Vec::new(), UpperAlarms::default());
         loop {
             let directory = self.directory();
-            let is_reached = |site: &&SiteId| **site == self.sites.own || self.sites.reaches(site);
-            let reached: BTreeSet<_> = directory.sites.keys().filter(is_reached).cloned().collect();
-            if read_from
-                .as_ref()
-                .is_none_or(|(old, sites)| !Arc::ptr_eq(old, &directory) || *sites != reached)
-            {
-                wanted = self.wanted(&directory, &reached);
-                read_from = Some((directory, reached));
+            let is_same = read_from.as_ref().is_some_and(|(old, _)| Arc::ptr_eq(old, &directory));
+            if !is_same {
+                offered = offered_cameras(&directory, Some(&self.sites.own));
+            }
+            let offline = states.offline(&self.platforms, &offered);
+            if !is_same || read_from.as_ref().is_some_and(|(_, before)| *before != offline) {
+                wanted = self.wanted(&directory, &offline);
+                read_from = Some((directory, offline));
             }
             for WantedUpper { account, .. } in &mut wanted {
                 account.password = self.video.upper_password(account.id.as_str(), account.address);
@@ -108,13 +110,12 @@ impl Uppers {
         while tasks.join_next().await.is_some() {}
     }
 
-    fn wanted(&self, directory: &Directory, reached: &BTreeSet<SiteId>) -> Vec<WantedUpper> {
+    fn wanted(&self, directory: &Directory, offline: &BTreeSet<CameraId>) -> Vec<WantedUpper> {
         let wanted = self.own(directory).into_iter().filter_map(|(id, mut settings)| {
             let node_id = &self.config.gb28181.as_ref()?.id;
             let own_id = GbId::parse(settings.own_id.as_ref().unwrap_or(node_id).as_str())?;
             let server_id = GbId::parse(settings.server_id.as_ref()?.as_str())?;
-            let channels =
-                offered_channels(directory, &settings, own_id, |site| reached.contains(site));
+            let channels = offered_channels(directory, &settings, own_id, offline);
             settings.channels = Vec::new();
             let address = settings.address?;
             let account = UpperAccount { id, settings, address, own_id, server_id, password: None };

@@ -97,8 +97,9 @@ impl SharedProgress {
 pub(super) fn registration_problem(id: &UpperId, code: u16, has_password: bool) -> Text {
     match code {
         401 | 407 if !has_password => text!(
-            "上级平台要求口令；请在 [cameras] secrets 的 [upper-{id}] 中填写 password",
-            "it asks for a password; put it under [upper-{id}] in [cameras] secrets"
+            "上级平台要求口令；请在控制台设置，或用 weir camera password --upper {id}",
+            "it asks for a password; set it in the console, or with weir camera password \
+             --upper {id}"
         ),
         401 | 403 | 404 | 407 => text!(
             "上级平台拒绝注册（{code}）；请与对方核对双方编号、域和口令",
@@ -132,8 +133,9 @@ pub(super) fn invite_problem(channel: &str, offer: &GbSdp, code: u16) -> Option<
             "it asked for the channel {channel}, which is not offered; have it read the catalogue"
         ),
         480 => text!(
-            "上级平台点播了通道 {channel}，但联系不上摄像机所在站点；请检查链路",
-            "it asked for the channel {channel}, whose site cannot be reached; check the link"
+            "上级平台点播了通道 {channel}，但摄像机离线或联系不上其站点；请检查两者",
+            "it asked for the channel {channel}, whose camera is offline or whose site cannot be \
+             reached; check both"
         ),
         486 => text!(
             "上级平台点播的路数已达上限；如需更多，请调大 streams_max",

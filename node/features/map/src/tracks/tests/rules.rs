@@ -84,7 +84,7 @@ fn stopping_wins_against_what_another_site_does_meanwhile_in_either_order() {
         one
     };
     let duty = FieldDuty { from: at, until: WallMs(9), node: NodeId(2) };
-    let begun = TrackerChange::DutyBegun { duty };
+    let begun = TrackerChange::DutyBegun { duty, camera: None };
     let issued = TrackerChange::KeyIssued { hash: Hash([1; 32]) };
     assert_eq!(race(TrackerChange::DutyEnded, begun.clone()).tracker.unwrap().duty.value, None);
     assert_eq!(race(TrackerChange::KeyRevoked, issued).tracker.unwrap().key.value, None);

@@ -26,7 +26,20 @@ fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
 
 impl<'a> TestDevice<'a> {
     pub(super) fn new(bench: &'a Bench, id: &'a str) -> Self {
-        let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+        Self::at(bench, id, UdpSocket::bind("127.0.0.1:0").unwrap())
+    }
+
+    pub(super) fn into_socket(self) -> UdpSocket {
+        self.socket
+    }
+
+    pub(super) fn keep_alive(&self) -> u16 {
+        let fields =
+            format!("<CmdType>Keepalive</CmdType><SN>1</SN><DeviceID>{}</DeviceID>", self.id);
+        self.request("MESSAGE", "", &format!("<Notify>{fields}</Notify>")).1
+    }
+
+    pub(super) fn at(bench: &'a Bench, id: &'a str, socket: UdpSocket) -> Self {
         socket.connect(bench.platforms.driver().unwrap().local()).unwrap();
         socket.set_nonblocking(true).unwrap();
         Self { bench, id, socket, sequence: Cell::new(0), received: RefCell::default() }

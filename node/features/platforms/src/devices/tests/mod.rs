@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use weir_cameras::feature::CamerasFeature;
 use weir_cameras::service::NodeVideo;
+use weir_cameras::state::VideoApi;
 use weir_http::feature::Feature;
 use weir_map::tracks::{Tracks, TracksFeature};
 use weir_rig::Rig;
@@ -60,6 +62,7 @@ impl Bench {
             Platforms::new(&core, video, tracks.clone(), &steering)
         });
         rig.serve::<TracksFeature>(tracks);
+        rig.serve::<CamerasFeature>(Arc::new(VideoApi { core, video: platforms.video.clone() }));
         rig.serve::<DevicesFeature>(platforms.clone());
         rig.until("the port is open", || platforms.driver().is_some());
         let bench = Self { platforms, rig, secrets };

@@ -6,19 +6,22 @@ use futures_util::future::BoxFuture;
 use serde_json::json;
 use weir_core::clock_and_random::wall;
 use weir_core::local_time::site_time;
+use weir_core::site_table::SiteEntry;
 use weir_dispatch::alarm::RaisedAlarm;
 use weir_gb28181::ptz::PtzCommand;
 use weir_model::bilingual::BilingualText;
+use weir_model::codec::{decode, encode};
 use weir_model::directory::Level;
 use weir_model::id::{CameraId, RecordId};
 use weir_steering::GbHeads;
 
 use super::device::{TestDevice, item};
-use super::{Bench, PASSWORD, RECORDER, channel, recorder};
+use super::{Bench, PASSWORD, PLATFORM, RECORDER, channel, recorder};
 use crate::devices::alarms::{LOST, REPORTED};
 use crate::devices::api::PATH;
 use crate::devices::feature::findings;
 use crate::devices::heads::DeviceHeads;
+use crate::devices::movements::{Movement, MovementsMessage};
 
 const CONTACT: &str = "34020000001340000001";
 
@@ -216,6 +219,53 @@ fn a_position_reaches_the_map_while_its_vehicle_is_on_duty() {
 }
 
 #[test]
+fn a_body_camera_places_the_person_who_carries_it_on_duty() {
+    let bench = Bench::start(&with_camera("position_interval_s = 5"));
+    let (device, chief) = (TestDevice::recorder(&bench, &items()), bench.rig.person("chief"));
+    let duty = |person: &str| {
+        let consent = json!({ "kind": "person", "person": person, "document": "7" });
+        let tracker = chief.post("/api/v1/trackers", consent).unwrap();
+        format!("/api/v1/trackers/{}/duty", tracker["id"].as_str().unwrap())
+    };
+    let (own, other) = (duty("hq.officer"), duty("dispatcher"));
+    assert_eq!(chief.get("/api/v1/trackers").unwrap()["body_cameras"][0]["id"], "up");
+    assert_eq!(chief.put(&own, json!({ "camera": "none" })).unwrap_err().status, 400);
+    chief.put(&own, json!({ "hours": 1, "camera": "up" })).unwrap();
+    assert_eq!(chief.put(&other, json!({ "camera": "up" })).unwrap_err().status, 409);
+    chief.put(&own, json!({ "hours": 2 })).unwrap();
+    let place = "<Longitude>114.3</Longitude><Latitude>30.5</Latitude>";
+    device.notify("MobilePosition", &channel(1), place);
+    let shown = || chief.get("/api/v1/positions").unwrap()["positions"][0].take();
+    bench.rig.until("it is on the map", || shown()["position"]["at"] == json!([114.3, 30.5]));
+    assert_eq!(shown()["person"], "hq.officer");
+    chief.delete(&own).unwrap();
+    chief.put(&other, json!({ "hours": 1, "camera": "up" })).unwrap();
+    assert_eq!((&shown()["person"], &shown()["position"]), (&json!("dispatcher"), &json!(null)));
+}
+
+#[test]
+fn a_password_from_the_console_counts_before_the_file_until_it_is_removed() {
+    let bench = Bench::start(&recorder(""));
+    let set = |who: &str, of: &str, id: &str, password: &str| {
+        let body = json!({ "of": of, "id": id, "password": password });
+        let saved = bench.rig.person(who).put("/api/v1/camera-passwords", body);
+        bench.rig.advance(Duration::from_secs(1));
+        bench.settle();
+        saved.map(drop).map_err(|refused| refused.status)
+    };
+    let device = TestDevice::new(&bench, RECORDER);
+    assert_eq!(set("hq.officer", "gb_device", RECORDER, "new"), Err(403));
+    assert_eq!(set("admin", "gb_device", PLATFORM, "new"), Err(400));
+    assert_eq!(set("admin", "gb_device", RECORDER, "line\n"), Err(400));
+    set("admin", "gb_site", "HQ", "common").unwrap();
+    assert_eq!(device.register(PASSWORD, 3_600), 200, "its own goes before the site's");
+    set("admin", "gb_device", RECORDER, "new").unwrap();
+    assert_eq!([PASSWORD, "new"].map(|word| device.register(word, 3_600)), [403, 200]);
+    set("admin", "gb_device", RECORDER, "").unwrap();
+    assert_eq!(device.register(PASSWORD, 3_600), 200);
+}
+
+#[test]
 fn steering_reaches_a_device_only_while_it_is_online() {
     let bench = Bench::start(&with_camera(""));
     let (heads, camera) = (DeviceHeads(bench.platforms.clone()), CameraId::new("up").unwrap());
@@ -235,8 +285,10 @@ const LEFT: PtzCommand = PtzCommand::Move { pan: -31, tilt: 0, zoom: 0 };
 const STOP: &str = "<PTZCmd>A50F0100000000B5<";
 
 fn moving(bench: &Bench) -> String {
-    let file = bench.rig.core.config.data.join("gb28181/moving.txt");
-    std::fs::read_to_string(file).unwrap_or_default()
+    let file = bench.rig.core.config.data.join(Movement::FILE);
+    Some(std::fs::read_to_string(file).unwrap_or_default())
+        .filter(|noted| noted.contains(r#""has_ended":false"#))
+        .unwrap_or_default()
 }
 
 fn steer(bench: &Bench, command: PtzCommand) -> BoxFuture<'static, Result<(), BilingualText>> {
@@ -250,34 +302,49 @@ fn turning(bench: &Bench) -> TestDevice<'_> {
     device
 }
 
-fn is_stopped_when_it_registers(bench: &Bench, device: &TestDevice<'_>) {
-    assert_eq!(device.register(PASSWORD, 3_600), 200);
-    bench.settle();
+fn is_stopped(bench: &Bench, device: &TestDevice<'_>) {
     assert!(device.expect(STOP).contains(&channel(1)));
     bench.rig.until("it is forgotten", || moving(bench).is_empty());
 }
 
 #[test]
-fn a_camera_that_turned_when_its_node_died_is_stopped_by_the_next_start() {
-    let before = Bench::start(&with_camera(""));
-    drop(turning(&before));
-    let written = moving(&before);
-    drop(before);
-    let bench = Bench::start_with(&with_camera(""), |rig| {
-        std::fs::create_dir_all(rig.core.config.data.join("gb28181")).unwrap();
-        std::fs::write(rig.core.config.data.join("gb28181/moving.txt"), written).unwrap();
-    });
-    is_stopped_when_it_registers(&bench, &TestDevice::new(&bench, RECORDER));
+fn movements_read_as_they_were_written() {
+    record_samples::check("camera-movements", encode::<MovementsMessage>, decode);
+    record_samples::check_json::<Movement>("camera-movement");
+}
+
+#[test]
+fn a_camera_that_turned_when_its_node_died_is_stopped_though_it_does_not_register() {
+    for has_new_port in [false, true] {
+        let before = Bench::start(&with_camera(""));
+        let (socket, written) = (turning(&before).into_socket(), moving(&before));
+        drop(before);
+        let bench = Bench::start_with(&with_camera(""), |rig| {
+            std::fs::write(rig.core.config.data.join(Movement::FILE), written).unwrap();
+        });
+        if has_new_port {
+            let device = TestDevice::new(&bench, RECORDER);
+            assert_eq!(device.keep_alive(), 403);
+            bench.rig.advance(Duration::from_secs(5));
+            is_stopped(&bench, &device);
+        } else {
+            is_stopped(&bench, &TestDevice::at(&bench, RECORDER, socket));
+        }
+        assert_ne!(bench.recorder()["state"], "online");
+    }
 }
 
 #[test]
 fn a_stop_that_found_its_device_away_is_sent_when_that_is_back() {
     let bench = Bench::start(&with_camera(""));
-    let device = turning(&bench);
-    assert_eq!(device.register(PASSWORD, 0), 200);
+    let gone = turning(&bench);
+    assert_eq!(gone.register(PASSWORD, 0), 200);
     bench.rig.until("it has left", || bench.recorder()["state"] == "offline");
     bench.rig.block_on(steer(&bench, PtzCommand::STOP)).unwrap_err();
-    is_stopped_when_it_registers(&bench, &device);
+    let device = TestDevice::new(&bench, RECORDER);
+    assert_eq!(device.register(PASSWORD, 3_600), 200);
+    bench.rig.advance(Duration::from_secs(5));
+    is_stopped(&bench, &device);
 }
 
 #[test]

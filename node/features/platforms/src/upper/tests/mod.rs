@@ -5,6 +5,7 @@ pub(crate) mod peer;
 mod rules;
 
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use tempfile::TempDir;
@@ -18,6 +19,7 @@ use weir_rig::Rig;
 use weir_steering::feature::SteeringFeature;
 use weir_steering::{GbHeads, SteeringApi};
 
+use self::peer::{SipPeer, between, proof};
 use super::{UpperFeature, Uppers};
 use crate::devices::{DevicesFeature, Platforms};
 
@@ -87,4 +89,22 @@ impl Bench {
         rig.until("the port is open", || platforms.driver().is_some());
         Self { platforms, heads, rig, _secrets: secrets }
     }
+}
+
+/// The device of `tower` registers.
+pub(crate) fn register(bench: &Bench) -> SipPeer<'_> {
+    let (device, uri) = (SipPeer::new(bench, DEVICE), format!("sip:{OWN}@3402000000"));
+    let officer = bench.rig.person("admin");
+    let listed = || officer.get("/api/v1/gb-devices?site=HQ").unwrap()["devices"][0].take();
+    bench.rig.until("the device is admitted", || listed()["has_password"] == true);
+    bench.rig.advance(Duration::from_secs(1));
+    let challenge = device.request("REGISTER", OWN, "Expires: 3600\r\n", "");
+    let nonce = between(&challenge, "nonce=\"", "\"");
+    let login = format!(
+        "Expires: 3600\r\nAuthorization: Digest username=\"{DEVICE}\", realm=\"3402000000\", \
+         nonce=\"{nonce}\", uri=\"{uri}\", response=\"{}\"\r\n",
+        proof(DEVICE, PASSWORD, nonce, &uri)
+    );
+    assert_eq!(&device.request("REGISTER", OWN, &login, "")[8..11], "200");
+    device
 }

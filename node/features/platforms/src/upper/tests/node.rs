@@ -11,7 +11,7 @@ use weir_model::directory::Level;
 use weir_model::text;
 
 use super::peer::{SipPeer, between, proof};
-use super::{Bench, DEVICE, OWN, PASSWORD, tower};
+use super::{Bench, DEVICE, OWN, PASSWORD, register, tower};
 use crate::upper::alarms::LOST;
 use crate::upper::api::PATH;
 
@@ -107,7 +107,7 @@ fn a_platform_that_stays_lost_is_an_alarm_until_it_is_back_or_no_longer_listed()
 #[test]
 fn the_platform_learns_of_the_offered_cameras_and_their_alarms_and_of_no_others() {
     let bench = Bench::start();
-    let city = registered(&bench, &[("far", FAR)]);
+    let (_device, city) = (register(&bench), registered(&bench, &[("far", FAR)]));
     assert_eq!(city.manscdp("MESSAGE", "Query", ["Catalog", OWN], ""), 200);
     city.accept(&["<SN>77<", "<SumNum>1<", FAR, "<Name>远处<", "<Address>三号库<", "<Status>OFF<"]);
     assert_eq!(city.manscdp("MESSAGE", "Query", ["DeviceStatus", DEVICE], ""), 404);
@@ -133,8 +133,42 @@ fn the_platform_learns_of_the_offered_cameras_and_their_alarms_and_of_no_others(
 }
 
 #[test]
+fn a_camera_is_offered_as_online_only_while_it_answers_or_is_registered() {
+    let bench = Bench::start();
+    let camera = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("rtsp://{}/live", camera.local_addr().unwrap());
+    let near = format!("[[camera]]\nid = 'near'\nsite = 'HQ'\nname = '近处'\nurl = '{url}'\n");
+    let city = SipPeer::new(&bench, CITY);
+    offer_with(&bench, &city, &[("tower", TOWER), ("near", FAR)], &near);
+    city.accept(&["REGISTER sip:"]);
+    bench.rig.until("it is registered", || status(&bench)["state"] == "registered");
+    let comes_to_be = |channel, wanted| {
+        bench.rig.until(wanted, || {
+            bench.platforms.live.get(&bench.platforms.sites.own, channel).is_some()
+                == (wanted == "off")
+        });
+        bench.rig.advance(Duration::from_secs(2));
+    };
+    comes_to_be("camera-offline/tower", "off");
+    assert_eq!(city.manscdp("MESSAGE", "Query", ["DeviceStatus", TOWER], ""), 200);
+    city.accept(&[TOWER, "<Online>OFFLINE<"]);
+    assert_eq!(city.manscdp("MESSAGE", "Query", ["DeviceStatus", FAR], ""), 200);
+    city.accept(&[FAR, "<Online>ONLINE<"]);
+    assert_eq!(city.manscdp("SUBSCRIBE", "Query", ["Catalog", OWN], ""), 200);
+
+    let _device = register(&bench);
+    comes_to_be("camera-offline/tower", "on");
+    city.accept(&["NOTIFY sip:", TOWER, "<Event>ON<"]);
+    drop(camera);
+    bench.rig.advance(Duration::from_secs(15));
+    comes_to_be("camera-offline/near", "off");
+    city.accept(&["NOTIFY sip:", FAR, "<Event>OFF<"]);
+}
+
+#[test]
 fn a_refused_picture_is_explained_to_the_administrator() {
     let bench = Bench::start();
+    let _device = register(&bench);
     let city = registered(&bench, &[("tower", TOWER), ("far", FAR)]);
     for (channel, host, code, words) in [
         (DEVICE, "127.0.0.1", "404", "not offered"),
