@@ -6,6 +6,7 @@
 
 mod format;
 mod ladder;
+mod late_repair;
 mod receiver;
 mod sender;
 #[cfg(test)]

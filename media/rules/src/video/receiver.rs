@@ -15,6 +15,8 @@ use super::unit::{UNIT_MAX, UnitKind, VideoUnit, WHOLE_UNIT_MAX, unit_of_code};
 const BLOCKS_MAX: u32 = 16;
 /// Datagrams in a row that loss alone may take.
 const BURST_MAX: u16 = 64;
+/// The first loss after so long without one is reported at once: its repair may wait for that.
+const CLEAN_DURATION_MS: u64 = 10_000;
 /// Symbols held at once.
 const SYMBOLS_MAX: usize = 4_096;
 /// A still may be sent for so long.
@@ -99,6 +101,7 @@ pub struct Receiver {
     /// How far the camera's clock was behind ours, at the least, and when that was.
     behind: Option<(u32, u64)>,
     report_due_ms: u64,
+    lost_ms: Option<u64>,
     counters: ReceiverCounters,
 }
 
@@ -123,6 +126,7 @@ impl Receiver {
             stills: false,
             behind: None,
             report_due_ms: 0,
+            lost_ms: None,
             counters: ReceiverCounters::default(),
         }
     }
@@ -148,8 +152,14 @@ impl Receiver {
                 return Err(error);
             }
         };
+        let lost_before = self.counters.lost;
         if self.count(symbol.seq) {
             self.keep(now_ms, symbol);
+        }
+        if self.counters.lost > lost_before
+            && self.lost_ms.replace(now_ms).is_none_or(|at_ms| now_ms >= at_ms + CLEAN_DURATION_MS)
+        {
+            self.report_due_ms = now_ms;
         }
         Ok(())
     }

@@ -9,6 +9,7 @@ use raptorq::{ObjectTransmissionInformation, SourceBlockEncoder};
 use super::format::{FIRST_PIECE, LAST_PIECE_BIT, NEXT_PIECE, REORDERED_BIT};
 use super::format::{HEAD_BYTES, SYMBOL_BYTES_MAX, SYMBOLS_MAX, Symbol, VideoReport};
 use super::ladder::SMALL_MIN_BPS;
+use super::late_repair::{ClosedBlock, LateRepair};
 use super::unit::{UNIT_MAX, UnitKind, VideoUnit, WHOLE_UNIT_MAX, unit_code};
 
 /// Headers of QUIC, UDP and IP around each datagram.
@@ -33,12 +34,15 @@ pub struct SenderConfig {
     pub queue_ms: u64,
     /// Repair that is sent whatever is lost, of a million.
     pub repair_ppm: u64,
+    /// The way is short enough to repair a loss after its report, so a clean one gets no repair.
+    pub repairs_late: bool,
 }
 
 impl SenderConfig {
     pub fn at(rate_bps: u64) -> Self {
         let symbol_bytes = if rate_bps < 200_000 { 544 } else { SYMBOL_BYTES_MAX };
-        Self { rate_bps, block_ms: 400, symbol_bytes, queue_ms: 1_500, repair_ppm: 100_000 }
+        let (repair_ppm, repairs_late) = (100_000, false);
+        Self { rate_bps, block_ms: 400, symbol_bytes, queue_ms: 1_500, repair_ppm, repairs_late }
     }
 
     /// For stills, each of which may take as long as until the next.
@@ -48,8 +52,8 @@ impl SenderConfig {
 
     /// For a road that loses little and has room: short blocks, little repair.
     pub fn near(rate_bps: u64) -> Self {
-        let symbol_bytes = SYMBOL_BYTES_MAX;
-        Self { rate_bps, block_ms: 100, symbol_bytes, queue_ms: 700, repair_ppm: 20_000 }
+        let (symbol_bytes, repair_ppm, repairs_late) = (SYMBOL_BYTES_MAX, 20_000, true);
+        Self { rate_bps, block_ms: 100, symbol_bytes, queue_ms: 700, repair_ppm, repairs_late }
     }
 }
 
@@ -87,6 +91,7 @@ pub struct Sender {
     credited_ms: u64,
     loss_ppm: u64,
     last_report: Option<VideoReport>,
+    late: LateRepair,
     needs_key: bool,
     /// Somebody over there needs a key frame; others may not.
     is_key_frame_requested: bool,
@@ -110,6 +115,7 @@ impl Sender {
             credited_ms: now_ms,
             loss_ppm: 20_000,
             last_report: None,
+            late: LateRepair::new(now_ms),
             needs_key: true,
             is_key_frame_requested: false,
             key: None,
@@ -201,6 +207,9 @@ impl Sender {
             }
             return;
         }
+        for (block, count) in self.late.handle_report(self.credited_ms, report.lost) {
+            self.repair(&block, count, self.credited_ms, 0);
+        }
         if all >= JUDGED_MIN {
             let now_ppm = lost * 1_000_000 / all;
             self.loss_ppm = if now_ppm > self.loss_ppm {
@@ -289,12 +298,12 @@ impl Sender {
         } {
             let number = self.symbols_sent;
             self.symbols_sent += 1;
-            self.wait(now_ms, number, None, bytes);
+            self.wait(now_ms, self.symbol(number, None, bytes));
         }
     }
 
-    fn wait(&mut self, due_ms: u64, number: u16, symbols: Option<u16>, bytes: Vec<u8>) {
-        let symbol = Symbol {
+    fn symbol(&self, number: u16, symbols: Option<u16>, bytes: Vec<u8>) -> Symbol {
+        Symbol {
             stream: self.stream,
             seq: 0,
             block: self.block,
@@ -302,7 +311,10 @@ impl Sender {
             symbols,
             symbol_bytes: self.config.symbol_bytes,
             bytes,
-        };
+        }
+    }
+
+    fn wait(&mut self, due_ms: u64, symbol: Symbol) {
         let at = self.waiting.iter().rposition(|one| one.due_ms <= due_ms).map_or(0, |at| at + 1);
         self.waiting.insert(at, QueuedSymbol { symbol, due_ms });
     }
@@ -315,25 +327,36 @@ impl Sender {
             let from = usize::from(number) * size;
             let to = (from + size).min(self.bytes.len());
             let bytes = self.bytes.get(from..to).unwrap_or_default().to_vec();
-            self.wait(now_ms, number, Some(own), bytes);
+            self.wait(now_ms, self.symbol(number, Some(own), bytes));
         }
         self.counters.own_symbols += u64::from(own);
-        let repairs = u32::try_from(self.repairs(u64::from(own))).unwrap_or(1);
-        self.bytes.resize(usize::from(own) * size, 0);
-        let encoder = SourceBlockEncoder::new(0, &shape(own, size), &self.bytes);
-        let spread_ms = self.config.block_ms / 2;
-        for (nth, packet) in encoder.repair_packets(0, repairs).into_iter().enumerate() {
-            let nth = u64::try_from(nth).unwrap_or(0);
-            let due_ms = now_ms + spread_ms * (nth + 1) / u64::from(repairs);
-            let (place, bytes) = packet.split();
-            let number = u16::try_from(place.encoding_symbol_id()).unwrap_or(u16::MAX);
-            self.wait(due_ms, number, Some(own), bytes);
-            self.counters.repair_symbols += 1;
+        let mut bytes = std::mem::take(&mut self.bytes);
+        bytes.resize(usize::from(own) * size, 0);
+        let number = self.block;
+        let block = ClosedBlock { number, own_symbols: own, bytes, closed_ms: now_ms, repairs: 0 };
+        if self.config.repairs_late && self.late.is_clean(now_ms) {
+            self.late.keep(block);
+        } else {
+            let count = u32::try_from(self.repairs(u64::from(own))).unwrap_or(1);
+            self.repair(&block, count, now_ms, self.config.block_ms / 2);
         }
         self.counters.blocks += 1;
         self.block = self.block.wrapping_add(1);
-        self.bytes.clear();
         self.symbols_sent = 0;
+    }
+
+    /// The next `count` repair symbols of a block, spread over so long.
+    fn repair(&mut self, block: &ClosedBlock, count: u32, now_ms: u64, spread_ms: u64) {
+        let shape = shape(block.own_symbols, self.config.symbol_bytes);
+        let encoder = SourceBlockEncoder::new(0, &shape, &block.bytes);
+        for (nth, packet) in (1..).zip(encoder.repair_packets(block.repairs, count)) {
+            let (place, bytes) = packet.split();
+            let number = u16::try_from(place.encoding_symbol_id()).unwrap_or(u16::MAX);
+            let symbol = self.symbol(number, Some(block.own_symbols), bytes);
+            let due_ms = now_ms + spread_ms * nth / u64::from(count);
+            self.wait(due_ms, Symbol { block: block.number, ..symbol });
+            self.counters.repair_symbols += 1;
+        }
     }
 
     /// Everything due that the rate allows; to be asked every 10 ms or so.
@@ -382,6 +405,7 @@ impl Sender {
 
     fn drop_waiting(&mut self) {
         self.waiting.clear();
+        self.late.clear();
         self.key = None;
         if !self.bytes.is_empty() {
             self.bytes.clear();
