@@ -27,6 +27,9 @@ const SETTLE_DELAY: Duration = Duration::from_secs(3);
 const RAISE_DELAY: Duration = Duration::from_secs(10);
 const RAISE_DELAY_MAX: Duration = Duration::from_secs(160);
 const RAISE_INTERVAL: Duration = Duration::from_secs(5);
+/// Loss or a queue that grows by so much after a raise is the raise's doing.
+const RAISE_LOSS_MAX_PERCENT: u64 = 10;
+const RAISE_QUEUE_DELAY_MAX: Duration = Duration::from_millis(200);
 /// A cut so soon after a raise is its failure.
 const RAISE_TRIAL_DURATION: Duration = Duration::from_secs(30);
 const KBIT_S_MIN: u32 = 32;
@@ -45,6 +48,10 @@ pub(super) struct DeliverySample {
 }
 
 impl DeliverySample {
+    fn loss_percent(&self) -> u64 {
+        self.lost_packets * 100 / self.reported_packets.max(1)
+    }
+
     fn is_lossy(&self) -> bool {
         self.lost_packets * 100 > self.reported_packets * LOSS_MAX_PERCENT
     }
@@ -56,6 +63,24 @@ struct Limit {
     raise_at: Instant,
 }
 
+/// The time just after a raise, in which one troubled sample takes it back.
+#[derive(Debug, Clone, Copy)]
+struct RaiseTrial {
+    until: Instant,
+    round_trip_before: Duration,
+    loss_percent_before: u64,
+}
+
+impl RaiseTrial {
+    fn fails(&self, now: Instant, sample: &DeliverySample) -> bool {
+        let longest = self.round_trip_before + RAISE_QUEUE_DELAY_MAX;
+        let is_queued = sample.round_trip.is_some_and(|round_trip| round_trip > longest);
+        let is_lossy = sample.reported_packets >= PACKETS_MIN
+            && sample.loss_percent() > self.loss_percent_before + RAISE_LOSS_MAX_PERCENT;
+        now <= self.until && (is_queued || is_lossy)
+    }
+}
+
 #[derive(Debug, Default)]
 pub(super) struct ViewerBandwidth {
     /// The newest samples since the last good one.
@@ -63,6 +88,10 @@ pub(super) struct ViewerBandwidth {
     shortest_round_trip: Option<Duration>,
     last_round_trip: Duration,
     limit: Option<Limit>,
+    /// What the way has carried since the last cut. Slots change in large steps, so a limit that
+    /// was raised may never have been used.
+    proven_kbit_s: u32,
+    trial: Option<RaiseTrial>,
     cut_at: Option<Instant>,
     raised_at: Option<Instant>,
     raise_delay: Duration,
@@ -79,6 +108,9 @@ impl ViewerBandwidth {
         if self.cut_at.is_some_and(|at| now < at + SETTLE_DELAY) {
             return;
         }
+        if self.trial.is_some_and(|trial| trial.fails(now, &sample)) {
+            return self.cut(now, self.proven_kbit_s);
+        }
         if self.troubled.len() >= TROUBLED_SAMPLES_MAX {
             self.troubled.pop_front();
         }
@@ -86,12 +118,13 @@ impl ViewerBandwidth {
         let goes_on = sample.reported_packets == 0 && self.reported_packets() > 0;
         if !is_queued && !sample.is_lossy() && !goes_on {
             self.troubled.clear();
-            return self.raise(now);
+            return self.raise(now, &sample);
         }
         self.troubled.push_back(sample);
         let is_lossy = sample.is_lossy() && self.reported_packets() >= PACKETS_MIN;
         if (is_lossy || is_queued) && self.troubled.len() == TROUBLED_SAMPLES_MAX {
-            self.cut(now);
+            let carried = self.arrived_kbit_s().min(self.kbit_s().unwrap_or(KBIT_S_MAX));
+            self.cut(now, carried * 4 / 5);
         }
     }
 
@@ -108,9 +141,17 @@ impl ViewerBandwidth {
         round_trip > shortest + QUEUE_DELAY_MAX && round_trip + DRAINED_MIN > before
     }
 
-    fn raise(&mut self, now: Instant) {
+    /// `sample` is a good one.
+    fn raise(&mut self, now: Instant, sample: &DeliverySample) {
         let Some(limit) = self.limit.filter(|limit| now >= limit.raise_at) else { return };
-        let raised = Limit { kbit_s: limit.kbit_s * 3 / 2 + 50, raise_at: now + RAISE_INTERVAL };
+        let sent_kbit_s = sample.sent_bytes * 8 / SAMPLE_INTERVAL.as_millis() as u64;
+        let sent_kbit_s = u32::try_from(sent_kbit_s).unwrap_or(u32::MAX).min(limit.kbit_s);
+        // With a tenth to spare, in which the queue of a failed raise drains.
+        self.proven_kbit_s = self.proven_kbit_s.max(sent_kbit_s * 9 / 10);
+        let (until, round_trip_before) = (now + RAISE_INTERVAL, self.last_round_trip);
+        let loss_percent_before = sample.loss_percent();
+        self.trial = Some(RaiseTrial { until, round_trip_before, loss_percent_before });
+        let raised = Limit { kbit_s: limit.kbit_s * 3 / 2 + 50, raise_at: until };
         self.limit = (raised.kbit_s <= KBIT_S_MAX).then_some(raised);
         self.raised_at = Some(now);
     }
@@ -125,10 +166,9 @@ impl ViewerBandwidth {
         u32::try_from(packets * packet_bytes * 8 / span_ms).unwrap_or(u32::MAX)
     }
 
-    /// To four fifths of what arrived.
-    fn cut(&mut self, now: Instant) {
-        let carried = self.arrived_kbit_s().min(self.kbit_s().unwrap_or(KBIT_S_MAX));
-        let kbit_s = (carried * 4 / 5).max(KBIT_S_MIN);
+    fn cut(&mut self, now: Instant, kbit_s: u32) {
+        let kbit_s = kbit_s.max(KBIT_S_MIN);
+        (self.proven_kbit_s, self.trial) = (kbit_s, None);
         self.raise_delay = match self.raised_at.take() {
             Some(at) if now < at + RAISE_TRIAL_DURATION => self.raise_delay * 2,
             Some(_) => RAISE_DELAY,

@@ -13,6 +13,8 @@ struct Way {
     queue_max_ms: u64,
     loss_percent: u64,
     round_trip_ms: u64,
+    /// What the slots send in all changes in steps of this size.
+    step_kbit_s: u64,
     queued_kbit: u64,
     now: Instant,
     estimate: ViewerBandwidth,
@@ -26,6 +28,7 @@ impl Way {
             queue_max_ms,
             loss_percent: 0,
             round_trip_ms: 40,
+            step_kbit_s: 1,
             queued_kbit: 0,
             now,
             estimate,
@@ -35,6 +38,7 @@ impl Way {
     /// Returns whether more was sent than fits.
     fn second(&mut self) -> bool {
         let sent = self.estimate.kbit_s().map_or(FULL_KBIT_S, u64::from).min(FULL_KBIT_S);
+        let sent = (sent - sent % self.step_kbit_s).max(sent.min(80));
         let passed = (self.queued_kbit + sent).min(self.kbit_s);
         let left = self.queued_kbit + sent - passed;
         self.queued_kbit = left.min(self.kbit_s * self.queue_max_ms / 1_000);
@@ -107,4 +111,28 @@ fn one_late_report_is_no_limit() {
         way.second();
     }
     assert_eq!(way.estimate.kbit_s(), None);
+}
+
+/// With steps of 700 kbit/s there is one other person, whose picture is small or large.
+#[test]
+fn a_raise_that_does_not_fit_is_taken_back_with_the_first_report() {
+    for (queue_max_ms, step_kbit_s) in [(100, 80), (100, 700), (60_000, 80), (60_000, 700)] {
+        let mut way = Way { step_kbit_s, ..Way::new(10_000, queue_max_ms) };
+        way.overloaded(10);
+        way.kbit_s = 380;
+        way.overloaded(5);
+        let seconds: Vec<bool> = (0..1_000).map(|_| way.second()).collect();
+        let longest = seconds.split(|is_over| !is_over).map(<[bool]>::len).max();
+        assert_eq!(longest, Some(1), "queue of {queue_max_ms} ms, steps of {step_kbit_s}");
+    }
+}
+
+#[test]
+fn a_raise_that_fails_keeps_what_the_way_has_carried_meanwhile() {
+    let mut way = Way::new(100, 100);
+    way.overloaded(5);
+    way.kbit_s = 900;
+    assert!((0..60).any(|_| way.second()));
+    let kbit_s = way.estimate.kbit_s().unwrap();
+    assert!((600..900).contains(&kbit_s), "{kbit_s}");
 }
