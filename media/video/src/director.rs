@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use weir_media_rules::video::{VideoDatagram, VideoUnit, read};
 use weir_model::cluster::refusal::BilingualText;
-use weir_model::id::{CameraId, NodeId};
+use weir_model::id::{CameraId, ConferenceId, NodeId};
 
 use super::context::DirectorContext;
 use super::feed::{CameraFeed, FeedSource};
@@ -40,6 +40,8 @@ struct Stages {
     shown: BTreeMap<FeedId, Arc<FeedStage>>,
     /// As long as somebody asks for them, and until there is room.
     waiting: BTreeMap<FeedId, Weak<FeedStage>>,
+    /// The meeting that each source in layers belongs to.
+    meetings: BTreeMap<CameraId, ConferenceId>,
 }
 
 impl Stages {
@@ -97,6 +99,10 @@ impl WatchRegistry {
     pub(super) fn demand(&self, camera: &CameraId) -> FeedDemand {
         let stages = self.stages();
         stages.shown.get(&FeedId::from(camera)).map(|stage| stage.demand()).unwrap_or_default()
+    }
+
+    pub(super) fn set_meetings(&self, meetings: BTreeMap<CameraId, ConferenceId>) {
+        self.stages().meetings = meetings;
     }
 
     /// Lets in who waits, as far as there is room.
@@ -221,15 +227,19 @@ impl Director {
         }
     }
 
-    /// A dish carries one source in layers: the one that was asked for last, the new speaker's.
+    /// A dish carries one source of each meeting: the one that was asked for last, the new
+    /// speaker's. Meetings share the dish equally, like any other streams.
     fn give_turns(&mut self, now_ms: u64) {
         let layered = self.feeds.values_mut().filter(|feed| feed.has_layers());
-        let outlets = layered.flat_map(|feed| &mut feed.outlets);
-        let mut far: Vec<_> = outlets.filter(|outlet| outlet.asker.dish.is_some()).collect();
-        far.sort_by_key(|outlet| Reverse(outlet.began_ms));
-        let mut dishes = BTreeSet::new();
-        for outlet in far {
-            let has_turn = dishes.insert(outlet.asker.dish.clone());
+        let outlets = layered.flat_map(|feed| {
+            let meeting = self.roster.stages().meetings.get(&feed.camera.camera).copied();
+            feed.outlets.iter_mut().map(move |outlet| (meeting, outlet))
+        });
+        let mut far: Vec<_> = outlets.filter(|(_, outlet)| outlet.asker.dish.is_some()).collect();
+        far.sort_by_key(|(_, outlet)| Reverse(outlet.began_ms));
+        let mut taken = BTreeSet::new();
+        for (meeting, outlet) in far {
+            let has_turn = taken.insert((outlet.asker.dish.clone(), meeting));
             outlet.set_turn(now_ms, has_turn);
         }
     }

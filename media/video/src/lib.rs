@@ -41,7 +41,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_media_host::thread;
 use weir_media_rules::video::DATAGRAM_MAX;
-use weir_model::id::{CameraId, NodeId, SiteId};
+use weir_model::id::{CameraId, ConferenceId, NodeId, SiteId};
 use weir_model::{codec, text};
 
 pub use batch::BatchError;
@@ -225,6 +225,11 @@ impl Videos {
     /// Asking does not count as watching.
     pub fn demand(&self, camera: &CameraId) -> FeedDemand {
         self.roster.demand(camera)
+    }
+
+    /// Replaces which meeting each source in layers belongs to. A dish carries one of each meeting.
+    pub fn set_meetings(&self, meetings: BTreeMap<CameraId, ConferenceId>) {
+        self.roster.set_meetings(meetings);
     }
 
     /// A person has looked at the passwords of cameras: refused ones are shown again.

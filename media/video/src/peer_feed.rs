@@ -31,7 +31,7 @@ const KEY_PROVEN_DURATION_MS: u64 = 300_000;
 /// A stream whose turn has come steps up without delay for so long, while the one before leaves.
 const TURN_SETTLING_DURATION_MS: u64 = 3_000;
 
-/// Sources in layers take turns at a dish.
+/// The sources of one meeting take turns at a dish.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum DishShare {
     NotNeeded,
