@@ -34,6 +34,7 @@ impl CalloutRecording {
             sites: Vec::new(),
             // Who only listens may send nothing; that is no cause for an alarm.
             is_of_conference: true,
+            joined_by: None,
             is_whisper: false,
         })
     }

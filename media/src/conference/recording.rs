@@ -12,10 +12,11 @@ use weir_media_rules::conference::LegId;
 use weir_media_rules::sip::sdp::PayloadKind;
 use weir_model::id::{ConferenceId, SiteId};
 
+use super::legs::ConferenceLeg;
 use super::task::ConferenceTask;
 use super::wire::ConferenceRequest;
 use crate::audio::{FRAME_BYTES, FRAME_MS};
-use crate::recording::{ActivePart, CallRecorder, NewPart, PartyText, RecordingSubject};
+use crate::recording::{ActivePart, CallRecorder, JoinedBy, NewPart, PartyText, RecordingSubject};
 use crate::rtp::local_participant::MixerFrame;
 use crate::rtp::mixer::ParticipantKind;
 
@@ -30,6 +31,8 @@ pub(super) struct ConferenceRecording {
     /// Other sites are told that it is recorded.
     is_shared: bool,
     parts: BTreeMap<LegId, ActivePart>,
+    /// Legs that have been in the conference while nothing could record them.
+    interrupted: BTreeSet<LegId>,
     /// One notice at a time.
     speaker: Arc<Semaphore>,
 }
@@ -37,11 +40,24 @@ pub(super) struct ConferenceRecording {
 impl Default for ConferenceRecording {
     fn default() -> Self {
         let (parts, speaker) = (BTreeMap::new(), Arc::new(Semaphore::new(1)));
-        Self { is_wanted: false, is_shared: false, parts, speaker }
+        Self { is_wanted: false, is_shared: false, parts, interrupted: BTreeSet::new(), speaker }
     }
 }
 
 impl ConferenceRecording {
+    pub(super) fn note_resumed(&mut self, leg: LegId) {
+        self.interrupted.insert(leg);
+    }
+
+    /// `None` also before format level 3, which is when a recording is not shared.
+    fn joined_by(&self, id: LegId, leg: &ConferenceLeg) -> Option<JoinedBy> {
+        match leg.seat {
+            Some(_) => Some(JoinedBy::Browser),
+            None if self.is_shared && !self.interrupted.contains(&id) => Some(JoinedBy::Telephone),
+            None => None,
+        }
+    }
+
     /// Every snapshot says it, so that a site knows it again after a cut or a restart.
     pub(super) fn mark(&self, request: ConferenceRequest) -> ConferenceRequest {
         match request {
@@ -99,6 +115,7 @@ impl ConferenceTask {
         self.share_recording(&recorder);
         let seated = |leg: &LegId| self.legs.get(*leg).filter(|leg| leg.sits());
         self.recording.parts.retain(|leg, _| seated(leg).is_some());
+        self.recording.interrupted.retain(|leg| self.legs.get(*leg).is_some());
         let before = self.recording.parts.len();
         for (id, leg) in self.leg_members.keys().filter_map(|id| Some((*id, seated(id)?))) {
             let input = &leg.input.mixer_input;
@@ -113,14 +130,16 @@ impl ConferenceTask {
                     }],
                     sites: self.told_sites(),
                     is_of_conference: true,
+                    joined_by: self.recording.joined_by(id, leg),
                     is_whisper: false,
                 })
             {
                 input.tap(Some(part.tap(0)));
                 self.recording.parts.insert(id, part);
             }
-            if let Some(part) = self.recording.parts.get(&id) {
-                part.set_held(0, leg.is_on_hold || input.is_muted());
+            match self.recording.parts.get(&id) {
+                Some(part) => part.set_held(0, leg.is_on_hold || input.is_muted()),
+                None => _ = self.recording.interrupted.insert(id),
             }
         }
         if self.recording.parts.len() > before {

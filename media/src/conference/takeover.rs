@@ -128,6 +128,7 @@ impl ConferenceTask {
         let mut leg = ConferenceLeg::new(call, at, &number, place);
         leg.set_target(&theirs);
         self.legs.resume(id, leg);
+        self.recording.note_resumed(id);
         self.leg_members.insert(id, (who, std::time::Instant::now()));
         self.unasked.push(id);
         Ok(())

@@ -60,6 +60,7 @@ pub struct NewPart {
     pub sites: Vec<SiteId>,
     /// Its party may send nothing for a long time.
     pub is_of_conference: bool,
+    pub joined_by: Option<JoinedBy>,
     pub is_whisper: bool,
 }
 

@@ -73,6 +73,7 @@ impl SpeakerPart {
                 parties: vec![PartyText { number, name: String::new() }],
                 sites,
                 is_of_conference: true,
+                joined_by: None,
                 is_whisper: false,
             })
         });

@@ -1,5 +1,6 @@
 //! Members who take part by a browser's seat in a video meeting. A seat's line takes the place of
-//! the person's telephone at every site, and the telephone is rung again only on request.
+//! the person's telephone at every site. The telephone is rung again on request, and when the line
+//! is lost, as for any lost leg; a line that is hung up rings nothing.
 
 use super::Focus;
 use super::order::{AbsenceReason, ConferenceOutput, LegId, MEMBERS_MAX, MemberState};

@@ -8,7 +8,7 @@ mod tests;
 mod track;
 
 pub use record::{
-    PartyText, RecordedParty, Recording, RecordingEvent, RecordingNote, RecordingPart,
+    JoinedBy, PartyText, RecordedParty, Recording, RecordingEvent, RecordingNote, RecordingPart,
     RecordingUse, RemovalCause, SavedPart, begun_texts,
 };
 pub use survey::{Gap, GapCause, PartSurvey};

@@ -34,6 +34,17 @@ pub enum RemovalCause {
     Room,
 }
 
+/// How the party of a part has just come into a conference. Before that he was not in it, so
+/// nothing of his is missing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JoinedBy {
+    /// It has no number: the party goes by his name in the conference.
+    Browser,
+    #[serde(other)]
+    Telephone,
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
 pub enum RecordingEvent {
@@ -44,6 +55,9 @@ pub enum RecordingEvent {
         /// A supervisor speaks to one party only.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         is_whisper: bool,
+        /// Format level 3.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        joined_by: Option<JoinedBy>,
     },
     Saved {
         part: u32,
@@ -105,6 +119,7 @@ pub struct RecordingPart {
     pub dialled: String,
     pub parties: Vec<PartyText>,
     pub is_whisper: bool,
+    pub joined_by: Option<JoinedBy>,
     /// `None`: it goes on, or its node has not come back.
     pub saved: Option<SavedPart>,
 }
@@ -134,6 +149,8 @@ pub struct RecordingUse {
 pub struct RecordedParty {
     pub who: PartyText,
     pub site: SiteId,
+    /// In all his parts, so that his number is none.
+    pub is_browser: bool,
     /// From the beginning of the recording.
     pub gaps: Vec<Gap>,
     ends: WallMs,
@@ -160,9 +177,9 @@ impl RecordState for Recording {
         let RecordEntry { node, site, at, who, event, texts } = entry;
         let mut texts = texts.into_iter();
         match event {
-            RecordingEvent::Begun { part, began, is_whisper } => {
+            RecordingEvent::Begun { part, began, is_whisper, joined_by } => {
                 let part = self.part_mut((began, site, part), node);
-                part.is_whisper = is_whisper;
+                (part.is_whisper, part.joined_by) = (is_whisper, joined_by);
                 (part.from, part.dialled) = texts.next().zip(texts.next()).unwrap_or_default();
                 let party = || Some(PartyText { number: texts.next()?, name: texts.next()? });
                 part.parties = std::iter::from_fn(party).take(PARTIES_MAX).collect();
@@ -190,9 +207,19 @@ impl RecordState for Recording {
 impl Recording {
     fn part_mut(&mut self, key: (WallMs, SiteId, u32), node: NodeId) -> &mut RecordingPart {
         let (began, site, number) = key.clone();
-        let (from, dialled, parties, is_whisper, saved) = Default::default();
-        let new =
-            RecordingPart { number, site, node, began, from, dialled, parties, is_whisper, saved };
+        let (from, dialled, parties, is_whisper, joined_by, saved) = Default::default();
+        let new = RecordingPart {
+            number,
+            site,
+            node,
+            began,
+            from,
+            dialled,
+            parties,
+            is_whisper,
+            joined_by,
+            saved,
+        };
         self.parts.entry(key).or_insert(new)
     }
 
@@ -258,6 +285,7 @@ impl Recording {
                 all.push(RecordedParty {
                     who,
                     site,
+                    is_browser: true,
                     gaps: Vec::new(),
                     ends: part.began,
                     supervises,
@@ -267,7 +295,9 @@ impl Recording {
                 continue;
             };
             let supervised = std::mem::replace(&mut party.supervises, supervises);
-            if !supervised && !supervises && part.began.since(party.ends) >= BREAK_MIN_MS {
+            party.is_browser &= part.joined_by == Some(JoinedBy::Browser);
+            let was_away = supervised || supervises || part.joined_by.is_some();
+            if !was_away && part.began.since(party.ends) >= BREAK_MIN_MS {
                 let (from_ms, ms) = (ms(self.began(), party.ends), ms(party.ends, part.began));
                 party.gaps.push(Gap { from_ms, ms, why: GapCause::NotRecorded });
             }

@@ -103,7 +103,7 @@ fn part(site: &str, part: u32, began: u64, ms: u32, who: &str) -> [RecordEntry<R
     [
         entry(
             site,
-            RecordingEvent::Begun { part, began, is_whisper: false },
+            RecordingEvent::Begun { part, began, is_whisper: false, joined_by: None },
             begun_texts("5101", "1001", &[who]),
         ),
         entry(site, RecordingEvent::Saved { part, began, saved }, Vec::new()),
@@ -140,6 +140,28 @@ fn the_time_that_a_supervisor_only_listens_is_no_gap() {
     let recording = sum([part("R3", 1, 10_000, 9_000, "5101"), barges_in, takes_over].concat());
     let gaps: Vec<usize> = recording.parties().iter().map(|party| party.gaps.len()).collect();
     assert_eq!(gaps, [0, 0]);
+}
+
+#[test]
+fn the_time_that_a_member_was_away_from_a_conference_is_no_gap_but_a_restart_is() {
+    let joins = |number, began, who, joined_by| {
+        let mut entries = part("R3", number, began, 1_000, who);
+        let began = WallMs(began);
+        entries[0].event =
+            RecordingEvent::Begun { part: number, began, is_whisper: false, joined_by };
+        entries
+    };
+    let [telephone, browser] = [JoinedBy::Telephone, JoinedBy::Browser].map(Some);
+    let parts = [
+        joins(1, 0, "5101", telephone),
+        joins(2, 1_000, "li", browser),
+        joins(3, 4_000, "li", browser),
+        joins(4, 7_000, "5101", telephone),
+        joins(5, 9_000, "5101", None),
+    ];
+    let [by_telephone, by_browser] = <[_; 2]>::try_from(sum(parts.concat()).parties()).unwrap();
+    assert_eq!(by_telephone.gaps, [Gap { from_ms: 8_000, ms: 1_000, why: GapCause::NotRecorded }]);
+    assert!(by_browser.gaps.is_empty() && by_browser.is_browser && !by_telephone.is_browser);
 }
 
 #[test]

@@ -199,6 +199,7 @@ impl CallTask {
         };
         let own = self.conversation.unwrap_or_else(|| self.id.into());
         let part = NewPart {
+            joined_by: None,
             conversation: self.recording.joined.map_or(own, |joined| joined.conversation),
             from: self.from.clone(),
             dialled: self.dialled.clone(),

@@ -6,8 +6,7 @@
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import WaveformSlider from '../parts/WaveformSlider.svelte';
-  import { whose } from '../state/acts';
-  import { localParts, recordingPath } from '../state/recordings.svelte';
+  import { localParts, partyName, recordingPath } from '../state/recordings.svelte';
   import { Requester } from '../state/requester.svelte';
   import { t, word } from '../words/i18n.svelte';
   import { position } from '../words/time';
@@ -53,7 +52,7 @@
 
   function channel(side: RecordingParty['side']) {
     const parties = recording.parties.filter((party) => party.side === side);
-    const names = new Set(parties.map(({ number, name }) => whose(number, name)));
+    const names = new Set(parties.map(partyName));
     return {
       label: [t(`recording.side.${side}`), ...names].join(' · '),
       peaks: waveform?.[side] ?? [],
@@ -110,7 +109,7 @@
       {#each gaps as gap, index (index)}
         <li class="line">
           <span class="num">{position(gap.from_ms)}–{position(gap.from_ms + gap.ms)}</span>
-          <span>{whose(gap.party.number, gap.party.name)}</span>
+          <span>{partyName(gap.party)}</span>
           <b>{word('recording.gap', gap.why)}</b>
         </li>
       {/each}

@@ -4,7 +4,7 @@
   import { inLanguage } from '../forms/words';
   import Icon from '../parts/Icon.svelte';
   import { whose } from '../state/acts';
-  import { remoteParts } from '../state/recordings.svelte';
+  import { partyName, remoteParts } from '../state/recordings.svelte';
   import { span, t, word } from '../words/i18n.svelte';
   import { dateAndTime } from '../words/time';
   import RecordingDetail from './RecordingDetail.svelte';
@@ -34,7 +34,7 @@
   const others = $derived([...new Set(
     recording.parties
       .filter(({ number }) => !ends.includes(number))
-      .map(({ number, name }) => (name === null ? party(number) : whose(number, name))),
+      .map((one) => (one.name === null ? party(one.number) : partyName(one))),
   )]);
 
   $effect(() => {

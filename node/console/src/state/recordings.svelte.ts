@@ -1,6 +1,8 @@
 // A search of call recordings, page by page, and what the panels derive from a recording.
 
-import type { Recording, RecordingPage, RecordingPart } from '../contract';
+import type { Recording, RecordingPage, RecordingPart, RecordingParty } from '../contract';
+import { t } from '../words/i18n.svelte';
+import { whose } from './acts';
 import { Requester } from './requester.svelte';
 
 const PATH = '/api/v1/call-recordings';
@@ -71,4 +73,9 @@ export function remoteParts({ parts }: Recording): RecordingPart[] {
 /** In decimal units, as carriers count data volume. */
 export function size(bytes: number): string {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+}
+
+/** A browser in a meeting has no number to show. */
+export function partyName({ number, name, is_browser }: RecordingParty): string {
+  return is_browser ? t('recording.browser', { name: name ?? number }) : whose(number, name);
 }

@@ -115,6 +115,7 @@ export const enDuty: Record<keyof typeof zhDuty, string> = {
   'recording.side.right': 'Right',
   'recording.stillRecording': 'Still recording; it can be played once it is saved.',
   'recording.removedWhat': 'The sound has been removed; only this entry remains.',
+  'recording.browser': '{name} (browser)',
   'recording.gaps': 'Gaps',
   'recording.gap.held': 'on hold',
   'recording.gap.no_sound': 'no sound received',

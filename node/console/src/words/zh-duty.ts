@@ -111,6 +111,7 @@ export const zhDuty = {
   'recording.side.right': '右声道',
   'recording.stillRecording': '仍在录音，保存后才能播放。',
   'recording.removedWhat': '声音已删除，只保留这条记录。',
+  'recording.browser': '{name}（浏览器）',
   'recording.gaps': '没有声音的时段',
   'recording.gap.held': '通话保持',
   'recording.gap.no_sound': '未收到声音',

@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde_json::json;
 use weir_consensus::blob::BlobId;
 use weir_core::clock_and_random::wall;
-use weir_media::recording::{NewPart, RecordingEvent, SavedPart, begun_texts};
+use weir_media::recording::{JoinedBy, NewPart, PartyText, RecordingEvent, SavedPart, begun_texts};
 use weir_model::id::{ConversationId, RecordId};
 use weir_rig::Rig;
 
@@ -46,7 +46,10 @@ async fn store(recordings: &Recordings, record: RecordId, dialled: &str) -> Stri
     let (sha256, bytes) = blob.close().unwrap();
     parts.shelve(id).unwrap();
 
-    let mut begun = change(record, RecordingEvent::Begun { part: 1, began, is_whisper: false });
+    let mut begun = change(
+        record,
+        RecordingEvent::Begun { part: 1, began, is_whisper: false, joined_by: None },
+    );
     (begun.texts, begun.header.listed) = (begun_texts("1001", dialled, &[]), Some(began));
     let saved = SavedPart { sha256, bytes, ms: 20, is_wide: false, gaps: vec![], copy_to: None };
     for event in [begun, change(record, RecordingEvent::Saved { part: 1, began, saved })] {
@@ -127,6 +130,7 @@ fn a_live_page_from_a_console_is_recorded_under_its_zones() {
         parties: Vec::new(),
         sites: Vec::new(),
         is_of_conference: false,
+        joined_by: None,
         is_whisper: false,
     };
     rig.block_on(recordings.note_begun(BlobId { began: wall(), record, number: 1 }, part));
@@ -149,6 +153,7 @@ fn what_calls_itself_is_named_and_found_in_chinese() {
             parties: Vec::new(),
             sites: Vec::new(),
             is_of_conference: true,
+            joined_by: None,
             is_whisper: false,
         };
         rig.block_on(recordings.note_begun(BlobId { began: wall(), record, number: 1 }, part));
@@ -170,4 +175,25 @@ fn a_recording_keeps_the_name_of_a_zone_that_was_removed() {
     let found = || rig.person("dispatcher").get(&path).unwrap()["recordings"].take();
     rig.until("it is found", || found() != json!([]));
     assert_eq!(found()[0]["names"]["*49*5401"]["zh"], "下游");
+}
+
+#[test]
+fn a_browser_in_a_meeting_is_marked_and_its_person_finds_the_recording() {
+    let (rig, recordings, _) = rig();
+    let record = RecordId([3; 16]);
+    let name = rig.core.directory().people["r3.officer"].name.clone();
+    let part = NewPart {
+        conversation: ConversationId(record.0),
+        from: "1599".into(),
+        dialled: "1599".into(),
+        parties: vec![PartyText { number: "r3.officer".into(), name }],
+        sites: Vec::new(),
+        is_of_conference: true,
+        joined_by: Some(JoinedBy::Browser),
+        is_whisper: false,
+    };
+    rig.block_on(recordings.note_begun(BlobId { began: wall(), record, number: 1 }, part));
+    let shown = |who| rig.person(who).get(&format!("{RECORDINGS}/{record}"));
+    assert_eq!(shown("r3.officer").unwrap()["parties"][0]["is_browser"], true);
+    assert_eq!(shown("hq.officer").unwrap_err().status, 404);
 }

@@ -165,7 +165,8 @@ fn details(one: &RecordingAnswer) -> String {
     let mut text = line(one);
     for party in &one.parties {
         let name = party.name.as_deref().unwrap_or_default();
-        let _ = writeln!(text, "  {:<5}  {} {name} @{}", party.side, party.number, party.site);
+        let number = if party.is_browser { label!("浏览器", "browser") } else { &party.number };
+        let _ = writeln!(text, "  {:<5}  {number} {name} @{}", party.side, party.site);
         for gap in &party.gaps {
             let why = match gap.why {
                 GapCause::Held => tr!("保持或静音", "on hold or muted"),

@@ -23,7 +23,11 @@ pub(crate) enum RecordingState {
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct PartyAnswer {
+    /// For a browser, what its meeting calls the person.
     pub(crate) number: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(default, with = "bool")]
+    pub(crate) is_browser: bool,
     pub(crate) name: Option<String>,
     pub(crate) site: String,
     /// `left` or `right`.
@@ -133,6 +137,7 @@ pub(crate) fn describe(
     let state = [RecordingState::Recording, RecordingState::Saved].into_iter().find(|one| is(*one));
     let parties = recording.parties().into_iter().enumerate().map(|(nth, party)| PartyAnswer {
         number: party.who.number,
+        is_browser: party.is_browser,
         name: Some(party.who.name).filter(|name| !name.is_empty()),
         site: party.site.to_string(),
         side: if nth == 0 { "left" } else { "right" }.into(),

@@ -95,10 +95,10 @@ impl Recordings {
         let dialled = self.paged_zones.code(&part.dialled);
         let dialled = dialled.unwrap_or_else(|| clip_number(&part.dialled));
         let texts = begun_texts(&clip_number(&part.from), &dialled, &parties);
-        let is_whisper = part.is_whisper;
+        let (is_whisper, joined_by) = (part.is_whisper, part.joined_by);
         let begun = change(
             id.record,
-            RecordingEvent::Begun { part: id.number, began: id.began, is_whisper },
+            RecordingEvent::Begun { part: id.number, began: id.began, is_whisper, joined_by },
         );
         let mut begun = begun.to(part.sites).to(self.copy_site());
         begun.header.listed = Some(id.began);

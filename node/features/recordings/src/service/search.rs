@@ -43,7 +43,9 @@ pub(crate) fn as_heard_by(
 ) -> Option<Recording> {
     // By number and name: a telephone's next owner does not hear those before.
     let is_own = |party: &PartyText| {
-        let person = directory.person_at(&party.number);
+        // A browser in a meeting goes by its person's id.
+        let person = directory.people.get(party.number.as_str());
+        let person = directory.person_at(&party.number).or(person);
         person.is_some_and(|one| Some(&one.id) == who && one.name == party.name)
     };
     let may_hear = if hears_all(directory, who, &recording) {

@@ -15,7 +15,7 @@ use weir_consensus::blob::{BlobId, BlobStore, BlobWriter};
 use weir_core::clock_and_random;
 use weir_core::host::storage::{disk_room, sync_files};
 use weir_core::records::Records;
-use weir_media::recording::{NewPart, PartBuffer, PartSurvey};
+use weir_media::recording::{JoinedBy, NewPart, PartBuffer, PartSurvey};
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::id::{RecordId, SiteId, WallMs};
 
@@ -37,6 +37,8 @@ enum SoundAlarm {
     NotRaised,
     Raised(RecordId),
     Cleared,
+    /// A browser in a meeting may have no microphone, and its own page says so.
+    Unwatched,
 }
 
 struct OpenPart {
@@ -162,7 +164,10 @@ impl PartWriter {
                 None => format!("{} → {}", part.from, part.dialled),
             },
             is_of_conference: part.is_of_conference,
-            alarm: SoundAlarm::NotRaised,
+            alarm: match part.joined_by {
+                Some(JoinedBy::Browser) => SoundAlarm::Unwatched,
+                _ => SoundAlarm::NotRaised,
+            },
             has_lost: false,
             is_over: false,
         });
