@@ -25,6 +25,10 @@ roles = [{ role = "dispatcher", sites = "all" }]
 id = "wang"
 name = "王堤"
 contacts = { extension = "5101", sms = "13800000007" }
+[[person]]
+id = "zhao"
+name = "赵工"
+contacts = { sms = "13800000008" }
 [[extension]]
 number = "5101"
 site = "R3"
@@ -119,6 +123,18 @@ async fn opens_nothing(edge: &Edge, token: &str, why: &str) -> Result<()> {
     .await
 }
 
+async fn invite_later(cluster: &mut Cluster, edge: &Edge, sms: &Sms) -> Result<()> {
+    for _twice in 0..2 {
+        ask(cluster, "conference invite 5500 zhao").await?;
+    }
+    let sent = eventually("his SMS arrives", PATIENCE, async || {
+        sms.deliveries()?.into_iter().find(|one| one.to == "13800000008").context("none has")
+    });
+    let text = sent.await?.text;
+    let (_, token) = text.split_once("/g/HQ/meet#").with_context(|| text.clone())?;
+    waits_in_lobby(edge, token, "c").await.map(drop)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_alarm_rings_the_roster_and_texts_a_link_that_ends_with_the_meeting() -> Result<()> {
     let mut cluster = Cluster::empty()?;
@@ -140,10 +156,12 @@ async fn an_alarm_rings_the_roster_and_texts_a_link_that_ends_with_the_meeting()
     let altered = format!("{}{}", if token.starts_with('A') { 'B' } else { 'A' }, &token[1..]);
     opens_nothing(&edge, &altered, "invalid").await?;
 
+    invite_later(&mut cluster, &edge, &sms).await?;
+
     ask(&mut cluster, "meeting end 5500").await?;
     people.over(DESK, PATIENCE).await?;
     opens_nothing(&edge, token, "expired").await?;
-    ensure!(sms.posts()?.len() == 1 && sent.to == "13800000007", "{:?}", sms.posts()?);
+    ensure!(sms.posts()?.len() == 2 && sent.to == "13800000007", "{:?}", sms.posts()?);
     for node in cluster.nodes() {
         ensure!(!node.log()?.contains(token), "the token is in a log");
     }

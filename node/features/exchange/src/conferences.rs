@@ -154,16 +154,16 @@ impl NodeConferences {
 
     /// The step does not wait for the pictures: it is done when enough people hear each other.
     fn open_video(&self, asked: &ConferenceStep<'_>, conference: ConferenceId) {
-        if !asked.video {
-            return;
-        }
         let directory = self.agreed.borrow().state.directory.clone();
         let roster = asked.members.iter().map(|one| invited(&directory, one)).collect();
-        let (number, title) = (asked.number.to_owned(), title(&directory, asked.number));
+        if !asked.video {
+            // The room may hold a meeting already.
+            return self.video.invited(conference, roster, None);
+        }
         let (requests, run) = (self.video.clone(), Some(asked.run));
         self.tasks.spawn(async move {
             let request =
-                |done| VideoRequest { conference, number, title, roster, by: None, run, done };
+                |done| VideoRequest { conference, opens: true, roster, by: None, run, done };
             if let Err(problem) = requests.ask(request).await {
                 tracing::warn!(
                     %conference, why = %problem.detail,

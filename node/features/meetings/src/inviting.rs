@@ -10,7 +10,7 @@ use weir_guests::link::sms::number;
 use weir_guests::link::{LinkWay, no_edge, wifi_entrance};
 use weir_http::problem::Problem;
 use weir_model::directory::Directory;
-use weir_model::id::{RecordId, RequestKey, SiteId};
+use weir_model::id::{RecordId, RequestKey, SiteId, WallMs};
 
 use crate::links::{Entrance, Invitee};
 use crate::rules::meeting::{Link, Meeting};
@@ -37,6 +37,11 @@ pub(crate) async fn run(meetings: Arc<Meetings>) {
             }
         }
     }
+}
+
+/// Whether a link that was asked for at that time is still to be sent.
+pub(crate) fn is_fresh(asked: Option<WallMs>) -> bool {
+    asked.is_some_and(|at| wall().since(at) < INVITED_MS_MAX)
 }
 
 struct RosterEntry {
@@ -74,7 +79,7 @@ impl Meetings {
             return true;
         }
         let asked = meeting.record.roster.iter();
-        let asked = asked.filter(|(_, at)| at.is_some_and(|at| wall().since(at) < INVITED_MS_MAX));
+        let asked = asked.filter(|(_, at)| is_fresh(**at));
         // A link that the site's other node issued and did not send cannot be sent from here.
         let is_due = |one: &RosterEntry| {
             meeting

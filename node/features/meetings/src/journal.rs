@@ -80,10 +80,10 @@ fn deed(entry: &MeetingEntry, about: &Context<'_>, who: &BilingualText) -> Bilin
         MeetingEvent::Sending { .. } => {
             (format!("{name} 开始共享屏幕"), format!("{name} begins to share a screen"))
         }
-        MeetingEvent::Ended if entry.who.is_some() => {
+        MeetingEvent::Ended { .. } if entry.who.is_some() => {
             (format!("{zh}结束会商"), format!("{en} ends it"))
         }
-        MeetingEvent::Ended => ("已结束".into(), "it has ended".into()),
+        MeetingEvent::Ended { .. } => ("已结束".into(), "it has ended".into()),
         MeetingEvent::LinkIssued { .. }
         | MeetingEvent::Texting { .. }
         | MeetingEvent::Texted { .. }
@@ -115,6 +115,9 @@ fn link_deed(entry: &MeetingEntry, BilingualText { zh, en }: &BilingualText) -> 
                 }
             };
             (format!("给 {name}（{to}）的短信链接{zh}"), format!("the SMS to {name} ({to}) {en}"))
+        }
+        MeetingEvent::Revoked { .. } if entry.who.is_none() => {
+            (format!("{name} 的链接已撤销"), format!("the link of {name} is revoked"))
         }
         _ => (format!("{zh}撤销 {name} 的链接"), format!("{en} revokes the link of {name}")),
     };

@@ -11,6 +11,7 @@ use weir_core::clock_and_random::wall;
 use weir_model::directory::Directory;
 use weir_model::id::SiteId;
 
+use crate::known::is_settled;
 use crate::opening::MEMBERS_PER_FACT_MAX;
 use crate::room::Room;
 use crate::rules::meeting::{Meeting, MeetingChange};
@@ -53,8 +54,16 @@ impl Meetings {
             }
         }
         let _alone = self.writing.lock().await;
-        self.known().await?;
-        let (changes, is_busy) = self.tend_rooms();
+        let (known, directory) = (self.known().await?, self.directory());
+        let (mut changes, is_busy) = self.tend_rooms();
+        for meeting in known.all().filter(|one| self.sites.has_devices() && !is_settled(one)) {
+            if meeting.terms.root == self.sites.own {
+                changes.extend(meeting.late_ending(&directory));
+            }
+            if self.is_running(meeting) {
+                changes.extend(self.revocations(meeting));
+            }
+        }
         for change in changes {
             self.write(change).await?;
         }
@@ -121,5 +130,5 @@ pub(crate) fn ending(room: &Room, directory: &Directory) -> MeetingChange {
     let last = room.sound.as_ref().map(|sound| sound.borrow().clone());
     let all: BTreeSet<&str> = last.iter().flat_map(attended).collect();
     let texts: Vec<_> = all.into_iter().take(MEMBERS_PER_FACT_MAX).collect();
-    room.meeting.to_all(MeetingEvent::Ended, &texts, directory)
+    room.meeting.to_all(MeetingEvent::Ended { told: room.meeting.told() }, &texts, directory)
 }

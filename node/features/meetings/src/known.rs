@@ -44,7 +44,7 @@ impl KnownMeetings {
 /// With the table's counts of changes to meetings and to recoveries.
 pub(crate) type KnownCache = Mutex<Option<([Option<u64>; 2], Arc<KnownMeetings>)>>;
 
-fn is_settled(meeting: &Meeting) -> bool {
+pub(crate) fn is_settled(meeting: &Meeting) -> bool {
     meeting.record.ended.as_ref().is_some_and(|ended| wall().since(ended.at) >= SETTLED_DELAY_MS)
 }
 

@@ -166,6 +166,21 @@ impl Meetings {
         Ok(())
     }
 
+    /// Revokes the links that this site has issued to people who have left the directory. They
+    /// would otherwise open again for whoever is given the same id.
+    pub(crate) fn revocations(&self, meeting: &Meeting) -> Vec<MeetingChange> {
+        let directory = self.directory();
+        let is_due = |link: &Link<'_>| {
+            link.issued.site == self.sites.own
+                && !link.record.is_revoked
+                && link.has_lost_its_person(&directory)
+        };
+        let revoke = |link: Link<'_>| {
+            self.about_link(meeting, &link, MeetingEvent::Revoked { link: link.id }, &[])
+        };
+        meeting.links().filter(is_due).map(revoke).collect()
+    }
+
     fn words(&self, meeting: &Meeting, link: &Link<'_>, token: LinkToken) -> LinkWords {
         let wifi = match link.terms.way {
             LinkWay::Edge => String::new(),

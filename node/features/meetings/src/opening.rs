@@ -10,6 +10,7 @@ use weir_http::problem::Problem;
 use weir_media::conference::ConferenceView;
 use weir_model::id::{ActivationId, ConferenceId, PersonId};
 
+use crate::inviting::is_fresh;
 use crate::problems;
 use crate::room::Room;
 use crate::rules::meeting::{Meeting, MeetingChange};
@@ -27,13 +28,17 @@ pub(crate) struct Opening {
     pub(crate) sends_links: bool,
 }
 
-/// Makes meetings of the conferences that plans, alarms and people open with `video`.
+/// Makes meetings of the conferences that plans, alarms and people open with `video`, and adds to
+/// the roster those who are invited later.
 pub(crate) async fn run(meetings: Arc<Meetings>) {
     loop {
-        let VideoRequest { conference, roster, by, run, done, .. } =
+        let VideoRequest { conference, opens, roster, by, run, done } =
             meetings.exchange.rooms.video.next().await;
+        if !opens && !matches!(meetings.get(conference).await, Ok(Some(_))) {
+            continue;
+        }
         let roster = roster.into_iter().map(|one| one.who).collect();
-        let opened = match meetings.lines.sound(conference).await {
+        let opened = match meetings.sound_of(conference).await {
             Some(sound) => {
                 meetings.open(sound, Opening { by, run, roster, sends_links: true }).await
             }
@@ -48,6 +53,18 @@ pub(crate) async fn run(meetings: Arc<Meetings>) {
 }
 
 impl Meetings {
+    async fn sound_of(&self, id: ConferenceId) -> Option<watch::Receiver<ConferenceView>> {
+        let known = self
+            .rooms()
+            .get(&id)
+            .filter(|room| room.has_sound())
+            .and_then(|room| room.sound.clone());
+        match known {
+            Some(sound) => Some(sound),
+            None => self.lines.sound(id).await,
+        }
+    }
+
     /// For a conference that is a meeting already, it only adds to the roster.
     pub(crate) async fn open(
         &self,
@@ -72,7 +89,7 @@ impl Meetings {
         let meeting = self.current(conference).await?;
         self.hear(&meeting, sound);
         let known = &meeting.record.roster;
-        roster.retain(|who| known.get(who).is_none_or(|asked| sends_links && asked.is_none()));
+        roster.retain(|who| known.get(who).is_none_or(|asked| sends_links && !is_fresh(*asked)));
         for some in roster.chunks(MEMBERS_PER_FACT_MAX) {
             let texts: Vec<_> = some.iter().map(String::as_str).collect();
             let change = meeting.to_all(MeetingEvent::Invited { sends_links }, &texts, &directory);

@@ -57,7 +57,7 @@ fn verdict(all: &Gathering<'_>, holder: PassHolder, who: &str, ruling: Ruling) -
     let name = known.map_or_else(|| all.name(who), |known| known.name.clone());
     // A link opens only one site, but a console's user may come to any.
     let site = holder.link.map(|_| holder.site.clone());
-    let event = MeetingEvent::Judged { holder, stamp, ruling };
+    let event = MeetingEvent::Judged { holder, stamp, ruling, told: all.meeting.told() };
     match site {
         Some(site) => all.meeting.to_some(event, &[&name, who], [&site], all.directory),
         None => all.meeting.to_all(event, &[&name, who], all.directory),
@@ -110,13 +110,18 @@ fn remove(all: &Gathering<'_>, who: &str) -> Changes {
 
 fn pin(all: &Gathering<'_>, who: Option<&str>) -> Changes {
     let name = who.map(|who| present(all, who)).transpose()?.unwrap_or_default();
-    let event = MeetingEvent::Pinned { stamp: stamp_after(all.meeting.record.pin.stamp, wall()) };
+    let stamp = stamp_after(all.meeting.record.pin.stamp, wall());
+    let event = MeetingEvent::Pinned { stamp, told: all.meeting.told() };
     Ok(vec![all.meeting.to_all(event, &[&name, who.unwrap_or_default()], all.directory)])
 }
 
 fn show(meeting: &Meeting, camera: Option<Picture>, texts: [&str; 2], by: &Directory) -> Changes {
     let stamp = stamp_after(meeting.record.presentation.stamp, wall());
-    Ok(vec![meeting.to_all(MeetingEvent::Shown { stamp, camera }, &texts, by)])
+    Ok(vec![meeting.to_all(
+        MeetingEvent::Shown { stamp, camera, told: meeting.told() },
+        &texts,
+        by,
+    )])
 }
 
 fn show_screen(all: &Gathering<'_>, who: &str) -> Changes {

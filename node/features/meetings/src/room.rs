@@ -1,6 +1,6 @@
 //! A running meeting in this node's memory: its conference, its seats, and those of other sites.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use schemars::JsonSchema;
@@ -31,6 +31,8 @@ pub(crate) struct Room {
     pub(crate) seats: BTreeMap<ParticipantId, Participant>,
     /// The last seats whose people took another.
     pub(crate) replaced: VecDeque<ParticipantId>,
+    /// People of the directory who have had a seat, at any site.
+    pub(crate) once_seated: BTreeSet<String>,
     /// With when each site last told them.
     pub(crate) far_seats: BTreeMap<SiteId, (ParticipantNotes, Instant)>,
     /// It is replaced only by a different list, so seats compare its address.
@@ -48,6 +50,7 @@ impl Room {
             is_over_here: false,
             seats: BTreeMap::new(),
             replaced: VecDeque::new(),
+            once_seated: BTreeSet::new(),
             far_seats: BTreeMap::new(),
             people: Arc::default(),
             link_fault: None,
@@ -104,11 +107,14 @@ pub(crate) struct ParticipantSwitches {
     pub(crate) microphone: bool,
     /// How many slots it can show now, the large one included: 0 to 9.
     pub(crate) tiles: usize,
+    /// Its slots cannot connect, so it wants stills of what moves.
+    #[serde(default)]
+    pub(crate) stills: bool,
 }
 
 impl Default for ParticipantSwitches {
     fn default() -> Self {
-        Self { camera: true, microphone: true, tiles: SLOTS }
+        Self { camera: true, microphone: true, tiles: SLOTS, stills: false }
     }
 }
 

@@ -19,10 +19,10 @@ use crate::room::{
 };
 use crate::rules::meeting::{LinkState, Meeting};
 use crate::rules::notice::ParticipantPhase;
-use crate::rules::people::{Gathering, MeetingPerson, member};
+use crate::rules::people::{Gathering, MeetingDevice, MeetingPerson, member};
 use crate::rules::rights::Standing;
 use crate::rules::scene::{
-    Layout, ParticipantId, ParticipantSource, Picture, Sent, Subject, Viewer,
+    Layout, ParticipantId, ParticipantSource, Picture, Reduction, Sent, Showing, Subject, Viewer,
 };
 use crate::seating::party;
 use crate::state::{Meetings, lock};
@@ -85,7 +85,8 @@ impl Meetings {
     fn unknown_shown(&self, meeting: &Meeting) -> Option<ParticipantSource> {
         let Picture { source, site } = meeting.record.presentation.camera.clone()?;
         let is_unknown = site != self.sites.own && self.lanes.camera(source.as_str()).is_none();
-        is_unknown.then_some(ParticipantSource { id: source, site, sent: Sent::Camera })
+        let (sent, meeting) = (Sent::Camera, meeting.id());
+        is_unknown.then_some(ParticipantSource { id: source, site, sent, meeting })
     }
 
     /// Ends a seat's pictures. Its line ends when it is dropped.
@@ -172,6 +173,9 @@ impl Meetings {
             (all.scene(), all.people(), all.in_phase(ParticipantPhase::Lobby).count());
         let (speaking, cut_off) = (all.speaking(), all.cut_off());
         if *room.people != people {
+            let seated = people.iter().filter(|one| one.by == MeetingDevice::Browser);
+            let listed = seated.filter(|one| directory.people.contains_key(one.who.as_str()));
+            room.once_seated.extend(listed.map(|one| one.who.clone()));
             room.people = Arc::new(people);
         }
         let admitted =
@@ -192,6 +196,9 @@ impl Meetings {
             let mut state = outside_state(*id, seat, &meeting);
             if seat.note.phase == ParticipantPhase::In {
                 self.slots.follow(*id, &mut seat.layout);
+                if seat.switches.stills {
+                    make_stills(&mut seat.layout);
+                }
                 let standing = self.standing_of(seat, &meeting, view, directory);
                 state.is_host = standing.is_some_and(|standing| standing.is_host);
                 publish(seat, self.inside_state(*id, seat, state, &common), Some(people));
@@ -242,6 +249,7 @@ fn sources_of(room: &Room, own: &SiteId) -> Vec<ParticipantSource> {
             id: seat.id.source(sent),
             site: seat.site.clone(),
             sent,
+            meeting: room.meeting.id(),
         }));
     }
     sources
@@ -269,6 +277,12 @@ fn outside_state(id: ParticipantId, seat: &Participant, meeting: &Meeting) -> Pa
         shown: None,
         cut_off: Vec::new(),
         waiting: 0,
+    }
+}
+
+fn make_stills(layout: &mut Layout) {
+    for tile in layout.iter_mut().flatten().filter(|tile| tile.how == Showing::Moving) {
+        (tile.how, tile.why) = (Showing::Still, Some(Reduction::Browser));
     }
 }
 

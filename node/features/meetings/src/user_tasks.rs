@@ -13,7 +13,7 @@ use weir_model::id::PersonId;
 use crate::api::PATH;
 use crate::rules::meeting::Meeting;
 use crate::rules::notice::ParticipantPhase;
-use crate::rules::people::member;
+use crate::rules::people::member_as_person;
 use crate::rules::rights::Standing;
 use crate::state::Meetings;
 
@@ -69,14 +69,20 @@ fn tasks(meetings: &Meetings, meeting: &Arc<Meeting>, query: &TaskQuery) -> Vec<
         tasks.push(query.task(new, move |core, all, who| standing(core, all, who).is_host));
     }
     let number = &terms.number;
-    let detail = message(format!("电话可拨 {number}"), format!("by telephone, dial {number}"));
+    let detail = message(
+        format!("加入后可看到画面；电话可拨 {number}"),
+        format!("join for the pictures; by telephone, dial {number}"),
+    );
     let title = message(format!("请您参加{title}"), format!("you are invited to {title}"));
+    let once_seated = meetings.rooms().get(&id).map(|room| room.once_seated.clone());
     tasks.push(query.task(new(INVITATION, "seats", title, detail), move |core, all, who| {
-        // Somebody who has come, by whatever means, is not asked again.
-        let state = member(Option::as_ref(&view), who.as_str()).map(|one| one.state);
-        let has_come =
-            matches!(state, Some(MemberState::Joined | MemberState::Left | MemberState::Removed));
-        standing(core, all, who).is_invited && !has_come && !seated.contains(who.as_str())
+        // A telephone has no pictures, so only a browser answers the invitation.
+        let member = member_as_person(Option::as_ref(&view), who, all);
+        let is_answered = member.is_some_and(|one| match one.state {
+            MemberState::Left => once_seated.iter().any(|all| all.contains(who.as_str())),
+            state => one.is_seat || state == MemberState::Removed,
+        });
+        standing(core, all, who).is_invited && !is_answered && !seated.contains(who.as_str())
     }));
     tasks
 }

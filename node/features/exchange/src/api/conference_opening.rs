@@ -20,7 +20,7 @@ use weir_model::id::{ConferenceId, PersonId, SiteId};
 use weir_model::text;
 
 use super::conferences::invited;
-use crate::conferences::{ManualConference, VideoRequest, title};
+use crate::conferences::{ManualConference, VideoRequest};
 use crate::problems;
 use crate::state::{ExchangeApi, Shared};
 use crate::telephony::dial_in::end_when_left;
@@ -89,8 +89,7 @@ async fn convene_meeting(
     let roster = read(api, &directory, &asked)?.members;
     let host = by.as_ref().map(PersonId::as_str);
     let (conference, room) = convene(api, by.clone(), asked, host).await?;
-    let (number, title) = (room.clone(), title(&directory, &room));
-    let request = |done| VideoRequest { conference, number, title, roster, by, run: None, done };
+    let request = |done| VideoRequest { conference, opens: true, roster, by, run: None, done };
     api.rooms.video.ask(request).await?;
     Ok((conference, room))
 }

@@ -197,14 +197,27 @@ pub(crate) async fn order(
     let order = read(&directory, &api.config, &asked)?;
     let id: ConferenceId = found.id.parse().map_err(|_| Problem::conference_unknown(&named))?;
     let rank = rank(&directory, by.as_ref());
-    let given = api
-        .telephony
-        .as_ref()
-        .is_some_and(|telephony| telephony.conferences.order(id.0, order, rank));
+    let invited = if let FocusCommand::Invite(one) = &order { Some(one.clone()) } else { None };
+    let given = api.telephony.as_ref().is_some_and(|telephony| {
+        let all = &telephony.conferences;
+        let view = all.views().into_iter().find(|view| view.conference == id.0);
+        let spared = view.and_then(|view| sparing(&order, by.as_ref()?, &view.members));
+        [order].into_iter().chain(spared).all(|order| all.order(id.0, order, rank))
+    });
     if !given {
         return Err(Problem::conference_unknown(&named));
     }
+    if let Some(invited) = invited {
+        api.rooms.video.invited(id, vec![invited], by);
+    }
     Ok(Json(Ordered { id: found.id }))
+}
+
+/// A host who mutes all from his seat in a video meeting does so in order to speak.
+fn sparing(order: &FocusCommand, by: &PersonId, members: &[MemberView]) -> Option<FocusCommand> {
+    let speaks = members.iter().any(|one| one.who == by.as_str() && one.is_seat && !one.muted);
+    let is_due = speaks && matches!(order, FocusCommand::MuteAll(true));
+    is_due.then(|| FocusCommand::Mute { who: by.to_string(), mute: false })
 }
 
 fn read(

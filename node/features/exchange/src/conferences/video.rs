@@ -14,12 +14,12 @@ use weir_model::text;
 /// For the meeting's record to be written.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A running conference of this site that is to be a meeting. It may be one already.
+/// People who are rung into a running conference of this site, which is a meeting or is to be one.
 #[derive(Debug)]
 pub struct VideoRequest {
     pub conference: ConferenceId,
-    pub number: String,
-    pub title: String,
+    /// Without it, a conference that is no meeting stays as it is.
+    pub opens: bool,
     /// Who is rung for this request.
     pub roster: Vec<Invited>,
     pub by: Option<PersonId>,
@@ -48,6 +48,20 @@ impl VideoRequests {
         match self.receiver.lock().await.recv().await {
             Some(request) => request,
             None => std::future::pending().await,
+        }
+    }
+
+    /// If the conference is a meeting, these are sent their links.
+    pub(crate) fn invited(
+        &self,
+        conference: ConferenceId,
+        roster: Vec<Invited>,
+        by: Option<PersonId>,
+    ) {
+        let (done, _unawaited) = oneshot::channel();
+        let request = VideoRequest { conference, opens: false, roster, by, run: None, done };
+        if self.sender.try_send(request).is_err() {
+            tracing::warn!(%conference, "受邀的人未获入会链接 / somebody was invited without a link");
         }
     }
 

@@ -19,7 +19,9 @@ use crate::rules::record::derived_id;
 use crate::state::{Meetings, Shared};
 
 /// Hexadecimal digits of its link's id in what the conference calls an outsider.
-const GUEST_DIGITS: usize = 8;
+const GUEST_DIGITS: usize = 6;
+/// Characters of his name in it. With the digits they fit the 64 bytes of a member's name.
+const GUEST_CHARS_MAX: usize = 14;
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -62,7 +64,8 @@ pub(crate) async fn issue(
     let link = derived_id(&[b"meeting link", &meeting.id().0.to_be_bytes(), &key(&headers)?.0]);
     let (name, person) =
         holder(&meetings.directory(), request.name.as_deref(), request.person.as_deref())?;
-    let outsider = || format!("guest-{:.GUEST_DIGITS$}", link.to_string());
+    // The journal and the conference's card know no more of him than this.
+    let outsider = || format!("{name:.GUEST_CHARS_MAX$}~{:.GUEST_DIGITS$}", link.to_string());
     let who = person.as_ref().map_or_else(outsider, ToString::to_string);
     let at = match request.way {
         LinkWay::Edge => meetings.guests.entrance(own).await.ok_or_else(|| no_edge(own))?,

@@ -62,6 +62,8 @@ impl Lanes {
     pub(crate) fn set_sources(&self, sources: Vec<ParticipantSource>) {
         let screens = sources.iter().filter(|one| one.sent == Sent::Screen);
         *lock(&self.screens) = screens.map(|one| one.id.clone()).collect();
+        let meetings = sources.iter().map(|one| (one.id.clone(), one.meeting));
+        self.video.videos.set_meetings(meetings.collect());
         self.video.set_seat_sources(sources.into_iter().map(|one| (one.id, one.site)).collect());
     }
 

@@ -1,5 +1,6 @@
 //! A meeting whose opening is known, its links, and which sites are told what.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
@@ -15,6 +16,9 @@ use super::record::{
 
 /// A meeting whose root was never heard of again counts as over after this time.
 const UNHEARD_MS_MAX: u64 = 7 * 24 * 3_600_000;
+
+/// Verdicts on people at consoles that a site is told when it joins: the latest.
+const VERDICTS_TOLD_MAX: usize = 32;
 
 pub(crate) type MeetingChange = RecordChange<MeetingRecord>;
 
@@ -60,6 +64,10 @@ pub(crate) struct Link<'a> {
 }
 
 impl Link<'_> {
+    pub(crate) fn has_lost_its_person(&self, directory: &Directory) -> bool {
+        self.terms.person.as_ref().is_some_and(|one| !directory.people.contains_key(one))
+    }
+
     /// The number to which it was last sent.
     pub(crate) fn number(&self) -> Option<&str> {
         let sent = self.record.sms.values().filter_map(|sms| sms.begun.as_ref());
@@ -98,11 +106,9 @@ impl Meeting {
         let sites = [&link.issued.site, &link.terms.served_by, &self.terms.root];
         let replaced = sites.into_iter().filter_map(|site| self.disks_replaced.get(site).copied());
         let is_lost = replaced.chain(at.restoring).any(|began| link.issued.at < began);
-        let has_left =
-            link.terms.person.as_ref().is_some_and(|one| !at.directory.people.contains_key(one));
         match () {
             () if link.record.is_revoked => LinkState::Revoked,
-            () if is_lost || has_left => LinkState::Void,
+            () if is_lost || link.has_lost_its_person(at.directory) => LinkState::Void,
             () if !at.is_running || at.now >= link.terms.expires => LinkState::Expired,
             () => LinkState::Open,
         }
@@ -124,6 +130,11 @@ impl Meeting {
         MeetingChange { texts: texts.map(str::to_owned).collect(), ..change }
     }
 
+    /// How many sites [`Self::to_all`] tells.
+    pub(crate) fn told(&self) -> usize {
+        self.record.sites.len()
+    }
+
     pub(crate) fn to_all(
         &self,
         event: MeetingEvent,
@@ -141,7 +152,15 @@ impl Meeting {
     ) -> Option<MeetingChange> {
         let MeetingRecord { pin, presentation, sites, sites_told, .. } = &self.record;
         let sites: BTreeSet<_> = sites.iter().cloned().chain(more).collect();
-        if sites.len() <= *sites_told {
+        // A link opens only one site, which is told of its guests itself.
+        let verdicts = self.record.verdicts.values().filter(|one| one.holder.link.is_none());
+        let mut verdicts: Vec<_> = verdicts.collect();
+        verdicts.sort_by_key(|one| Reverse(one.stamp));
+        verdicts.truncate(VERDICTS_TOLD_MAX);
+        let orders = [(pin.stamp, pin.told), (presentation.stamp, presentation.told)];
+        let given = orders.into_iter().filter(|(stamp, _)| stamp.0 > 0).map(|(_, told)| told);
+        let mut told = given.chain(verdicts.iter().map(|one| one.told)).chain([*sites_told]);
+        if told.all(|told| told >= sites.len()) {
             return None;
         }
         let event = MeetingEvent::Extended {
@@ -150,13 +169,25 @@ impl Meeting {
             pinned: pin.stamp,
             shown: presentation.stamp,
             camera: presentation.camera.clone(),
+            verdicts: verdicts
+                .iter()
+                .map(|one| (one.holder.clone(), one.stamp, one.ruling))
+                .collect(),
         };
         let [pinned, presenter] =
             [&pin.who, &presentation.who].map(|who| who.as_deref().unwrap_or_default());
-        let texts = [pinned, presentation.name.as_str(), presenter];
+        let mut texts = vec![pinned, presentation.name.as_str(), presenter];
+        texts.extend(verdicts.iter().flat_map(|one| [one.name.as_str(), one.who.as_str()]));
         let mut change = self.to_some(event, &texts, &sites, directory);
         change.header.listed = Some(self.terms.opened);
         Some(change)
+    }
+
+    /// The fact that tells its end to sites that were joining just then. `None`: all know.
+    pub(crate) fn late_ending(&self, directory: &Directory) -> Option<MeetingChange> {
+        let told = self.told();
+        let is_due = self.record.ended.is_some() && self.record.end_told < told;
+        is_due.then(|| self.to_all(MeetingEvent::Ended { told }, &[], directory))
     }
 }
 

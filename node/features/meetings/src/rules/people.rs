@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use weir_exchange::api::conferences::{ConferenceMemberState, word};
 use weir_media::conference::{ConferenceView, MemberState, MemberView};
 use weir_model::directory::Directory;
-use weir_model::id::SiteId;
+use weir_model::id::{PersonId, SiteId};
 
 use super::meeting::Meeting;
 use super::notice::{ParticipantNote, ParticipantPhase};
@@ -24,7 +24,7 @@ pub(crate) enum MeetingDevice {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct MeetingPerson {
-    /// What the conference calls them: a person's id, a number, or `guest-…`.
+    /// What the conference calls them: a person's id, a number, or an outsider's `NAME~…`.
     pub(crate) who: String,
     pub(crate) name: String,
     pub(crate) site: SiteId,
@@ -72,6 +72,19 @@ pub(crate) fn member<'a>(view: Option<&'a ConferenceView>, who: &str) -> Option<
         _ => 1,
     };
     view.members.iter().filter(|one| one.who == who).max_by_key(weight)
+}
+
+/// A person who has dialled in, or was invited by number, is a member under that number.
+pub(crate) fn member_as_person<'a>(
+    view: Option<&'a ConferenceView>,
+    who: &PersonId,
+    directory: &Directory,
+) -> Option<&'a MemberView> {
+    let is_own = |one: &&MemberView| {
+        one.state != MemberState::Removed
+            && directory.person_at(&one.who).is_some_and(|owner| owner.id == *who)
+    };
+    member(view, who.as_str()).or_else(|| view?.members.iter().find(is_own))
 }
 
 /// The members who are in the conference, or have been.
@@ -191,7 +204,8 @@ impl<'a> Gathering<'a> {
                 () => MeetingDevice::Telephone,
             },
             is_speaking: false,
-            is_muted: one.member.is_some_and(|one| one.muted)
+            // A host's order has not reached a site that is cut off.
+            is_muted: (one.member.is_some_and(|one| one.muted) && !self.is_cut_off(one.site))
                 || (!is_on_telephone && note.is_some_and(|note| note.is_silent)),
             has_picture: note.is_some_and(|note| note.has_camera),
             is_guest: note.is_some_and(|note| note.guest.is_some()),

@@ -68,7 +68,8 @@ pub(crate) enum SmsFate {
 }
 
 /// The first text of each fact is the meeting's title. A `stamp` is the time of an order, raised
-/// above that of the order that it knowingly replaces.
+/// above that of the order that it knowingly replaces. `told` counts the sites that its author knew
+/// of, so that the root can pass it on to one that was joining just then.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
 pub(crate) enum MeetingEvent {
@@ -76,14 +77,16 @@ pub(crate) enum MeetingEvent {
         terms: MeetingTerms,
         sites: BTreeSet<SiteId>,
     },
-    /// More sites take part, and are told how it stands. The further texts are who is pinned, and
-    /// the name and the owner of what is shown.
+    /// More sites take part, and are told how it stands. The further texts are who is pinned, the
+    /// name and the owner of what is shown, and the name and the member for each verdict.
     Extended {
         terms: MeetingTerms,
         sites: BTreeSet<SiteId>,
         pinned: WallMs,
         shown: WallMs,
         camera: Option<Picture>,
+        #[serde(default)]
+        verdicts: Vec<(PassHolder, WallMs, Ruling)>,
     },
     /// Each further text is a member of the conference.
     Invited {
@@ -113,15 +116,21 @@ pub(crate) enum MeetingEvent {
         holder: PassHolder,
         stamp: WallMs,
         ruling: Ruling,
+        #[serde(default)]
+        told: usize,
     },
     /// The further texts are the name and the member; both are empty for nobody.
     Pinned {
         stamp: WallMs,
+        #[serde(default)]
+        told: usize,
     },
     /// The further texts are the name, and the member whose screen it is.
     Shown {
         stamp: WallMs,
         camera: Option<Picture>,
+        #[serde(default)]
+        told: usize,
     },
     /// The further texts are the name and the member.
     Sending {
@@ -129,7 +138,10 @@ pub(crate) enum MeetingEvent {
         sent: Sent,
     },
     /// Each further text is a member who took part.
-    Ended,
+    Ended {
+        #[serde(default)]
+        told: usize,
+    },
 }
 
 pub(crate) type MeetingEntry = RecordEntry<MeetingEvent>;
@@ -179,12 +191,14 @@ pub(crate) struct Verdict {
     pub(crate) holder: PassHolder,
     pub(crate) name: String,
     pub(crate) who: String,
+    pub(crate) told: usize,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Pin {
     pub(crate) stamp: WallMs,
     pub(crate) who: Option<String>,
+    pub(crate) told: usize,
 }
 
 /// What the host shows: a camera, somebody's screen, or with neither of them nothing.
@@ -194,6 +208,7 @@ pub(crate) struct Presentation {
     pub(crate) camera: Option<Picture>,
     pub(crate) who: Option<String>,
     pub(crate) name: String,
+    pub(crate) told: usize,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -213,6 +228,7 @@ pub(crate) struct MeetingRecord {
     /// When each was first shown.
     pub(crate) cameras: BTreeMap<Picture, Option<MeetingEntry>>,
     pub(crate) ended: Option<MeetingEntry>,
+    pub(crate) end_told: usize,
     pub(crate) attended: BTreeSet<String>,
 }
 
@@ -235,6 +251,10 @@ impl MeetingRecord {
         self.sites.extend(sites);
     }
 
+    fn judge(&mut self, new: Verdict) {
+        raise(self.verdicts.entry(new.holder.pass).or_insert_with(|| new.clone()), new);
+    }
+
     fn link(&mut self, id: RecordId) -> &mut LinkRecord {
         self.links.entry(id).or_default()
     }
@@ -249,11 +269,18 @@ impl RecordState for MeetingRecord {
         let named = |nth| Some(text(nth)).filter(|who| !who.is_empty());
         match entry.event.clone() {
             MeetingEvent::Opened { terms, sites } => self.open(terms, text(0), sites),
-            MeetingEvent::Extended { terms, sites, pinned, shown, camera } => {
+            MeetingEvent::Extended { terms, sites, pinned, shown, camera, verdicts } => {
+                let (told, name, who) = (sites.len(), text(2), named(3));
                 self.open(terms, text(0), sites);
-                raise(&mut self.pin, Pin { stamp: pinned, who: named(1) });
-                let shown = Presentation { stamp: shown, camera, name: text(2), who: named(3) };
-                raise(&mut self.presentation, shown);
+                raise(&mut self.pin, Pin { stamp: pinned, who: named(1), told });
+                raise(
+                    &mut self.presentation,
+                    Presentation { stamp: shown, camera, who, name, told },
+                );
+                for ((holder, stamp, ruling), nth) in verdicts.into_iter().zip((4..).step_by(2)) {
+                    let (name, who) = (text(nth), text(nth + 1));
+                    self.judge(Verdict { stamp, ruling, holder, name, who, told });
+                }
             }
             MeetingEvent::Invited { sends_links } => {
                 for who in entry.texts.iter().skip(1) {
@@ -269,23 +296,25 @@ impl RecordState for MeetingRecord {
                 raise(&mut self.link(link).sms.entry(key).or_default().fate, (fate, text(3)));
             }
             MeetingEvent::Revoked { link } => self.link(link).is_revoked = true,
-            MeetingEvent::Judged { holder, stamp, ruling } => {
-                let new = Verdict { stamp, ruling, holder, name: text(1), who: text(2) };
-                raise(self.verdicts.entry(new.holder.pass).or_insert_with(|| new.clone()), new);
+            MeetingEvent::Judged { holder, stamp, ruling, told } => {
+                self.judge(Verdict { stamp, ruling, holder, name: text(1), who: text(2), told });
             }
-            MeetingEvent::Pinned { stamp } => raise(&mut self.pin, Pin { stamp, who: named(2) }),
-            MeetingEvent::Shown { stamp, camera } => {
+            MeetingEvent::Pinned { stamp, told } => {
+                raise(&mut self.pin, Pin { stamp, who: named(2), told });
+            }
+            MeetingEvent::Shown { stamp, camera, told } => {
                 if let Some(camera) = camera.clone() {
                     keep_first(self.cameras.entry(camera).or_default(), entry.clone());
                 }
-                let shown = Presentation { stamp, camera, name: text(1), who: named(2) };
+                let shown = Presentation { stamp, camera, name: text(1), who: named(2), told };
                 raise(&mut self.presentation, shown);
             }
             MeetingEvent::Sending { seat, sent } => {
                 // Only the seat's own node writes it.
                 self.senders.entry((seat, sent)).or_insert(entry);
             }
-            MeetingEvent::Ended => {
+            MeetingEvent::Ended { told } => {
+                raise(&mut self.end_told, told);
                 self.attended.extend(entry.texts.iter().skip(1).cloned());
                 keep_first(&mut self.ended, entry);
             }

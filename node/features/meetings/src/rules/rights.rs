@@ -5,7 +5,7 @@ use weir_model::directory::{Action, Directory};
 use weir_model::id::{PersonId, SiteId};
 
 use super::meeting::Meeting;
-use super::people::member;
+use super::people::member_as_person;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Standing {
@@ -29,7 +29,7 @@ impl Standing {
     ) -> Self {
         let commands = |site| directory.best_role(who, Action::Page, site).is_ok();
         let is_invited = meeting.record.roster.contains_key(who.as_str())
-            || member(view, who.as_str()).is_some();
+            || member_as_person(view, who, directory).is_some();
         let is_host = meeting.terms.by.as_ref() == Some(who)
             || commands(&meeting.terms.root)
             || view.is_some_and(|view| leads(who, view, own, directory));

@@ -90,6 +90,7 @@ pub(crate) struct ParticipantSource {
     pub(crate) id: CameraId,
     pub(crate) site: SiteId,
     pub(crate) sent: Sent,
+    pub(crate) meeting: ConferenceId,
 }
 
 /// The most that each layer should send. At 0 it is switched off.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::{Bench, DEVICE, MEETING};
+use super::{Bench, DEVICE, ENTRIES, MEETING};
 use crate::api::PATH;
 
 fn refusal(bench: &Bench, token: &str) -> Value {
@@ -37,12 +37,14 @@ fn an_altered_revoked_or_old_link_opens_nothing() {
 }
 
 #[test]
-fn a_link_is_void_once_its_person_has_left_the_directory() {
+fn a_link_ends_for_good_once_its_person_has_left_the_directory() {
     let bench = Bench::start();
     let token = bench.issue("person", "mayor").1;
     bench.rig.apply("");
     assert_eq!(refusal(&bench, &token), "urn:weir:problem:meeting-link-invalid");
-    assert_eq!(bench.shown()["links"][0]["state"], "void");
+    bench.rig.until("it is revoked", || bench.shown()["links"][0]["state"] == "revoked");
+    bench.rig.apply(ENTRIES);
+    assert_eq!(refusal(&bench, &token), "urn:weir:problem:meeting-link-invalid");
 }
 
 #[test]

@@ -38,6 +38,16 @@ id = "watcher"
 name = "周观"
 roles = [{ role = "viewer", sites = "all" }]
 
+[[person]]
+id = "clerk"
+name = "孙文"
+contacts = { extension = "1177" }
+
+[[extension]]
+number = "1177"
+site = "HQ"
+kind = "desk_phone"
+
 [[camera]]
 id = "HQ-dam"
 site = "HQ"

@@ -10,12 +10,13 @@ use weir_model::record::RecordState;
 
 use super::conference;
 use crate::links::MeetingSms;
-use crate::rules::meeting::{Meeting, stamp_after};
+use crate::rules::meeting::{Meeting, MeetingChange, stamp_after};
 use crate::rules::notice::{
     ParticipantNote, ParticipantNotes, ParticipantPhase, SeatsNotice, SeatsReceipt,
 };
 use crate::rules::record::{
-    MeetingEntry, MeetingEvent, MeetingRecord, MeetingTerms, PassHolder, Ruling, Verdict,
+    MeetingEntry, MeetingEvent, MeetingRecord, MeetingTerms, PassHolder, Pin, Presentation, Ruling,
+    Verdict,
 };
 use crate::rules::rights::Standing;
 use crate::rules::scene::ParticipantId;
@@ -49,7 +50,7 @@ fn opened(at: &str, at_ms: u64) -> MeetingEntry {
 }
 
 fn pinned(at: &str, stamp: WallMs, who: &str) -> MeetingEntry {
-    entry(at, stamp.0, MeetingEvent::Pinned { stamp }, &[who, who])
+    entry(at, stamp.0, MeetingEvent::Pinned { stamp, told: 1 }, &[who, who])
 }
 
 fn meeting(entries: impl IntoIterator<Item = MeetingEntry>) -> Meeting {
@@ -68,7 +69,7 @@ fn an_order_replaces_the_one_it_knows_although_its_clock_is_behind() {
 
 #[test]
 fn a_site_that_comes_late_learns_from_one_fact_how_the_meeting_stands() {
-    let shown = MeetingEvent::Shown { stamp: WallMs(3), camera: None };
+    let shown = MeetingEvent::Shown { stamp: WallMs(3), camera: None, told: 1 };
     let shown = entry("HQ", 3, shown, &["王镇长", "mayor"]);
     let old = meeting([opened("HQ", 1), pinned("HQ", WallMs(2), "chief"), shown]);
     assert!(old.extension([site("HQ")], &basin()).is_none());
@@ -76,13 +77,42 @@ fn a_site_that_comes_late_learns_from_one_fact_how_the_meeting_stands() {
     assert!(change.header.to.contains(&site("R3")));
     let new = meeting([MeetingEntry { texts: change.texts, ..entry("HQ", 4, change.event, &[]) }]);
     assert_eq!((&new.terms, &new.title), (&old.terms, &old.title));
-    assert_eq!(
-        (&new.record.pin, &new.record.presentation),
-        (&old.record.pin, &old.record.presentation)
-    );
+    assert_eq!(new.record.pin, Pin { told: 2, ..old.record.pin });
+    assert_eq!(new.record.presentation, Presentation { told: 2, ..old.record.presentation });
     assert!(new.extension([], &basin()).is_none());
     // Two sites that came at once do not know of each other yet.
     assert!(meeting([opened("R3", 1), opened("R4", 1)]).extension([], &basin()).is_some());
+}
+
+#[test]
+fn the_root_passes_on_what_was_ordered_without_knowing_of_a_site_that_was_joining() {
+    let fact = |change: MeetingChange| {
+        assert!(change.header.to.contains(&site("R4")));
+        MeetingEntry { texts: change.texts, ..entry("HQ", 9, change.event, &[]) }
+    };
+    let r4_joins = fact(meeting([opened("R3", 1)]).extension([site("R4")], &basin()).unwrap());
+    let (stamp, holder) = (WallMs(5), PassHolder { pass: PASS, link: None, site: site("R3") });
+    let orders = |told| {
+        let events = [
+            MeetingEvent::Pinned { stamp, told },
+            MeetingEvent::Shown { stamp, camera: None, told },
+            MeetingEvent::Judged { holder: holder.clone(), stamp, ruling: Ruling::Refused, told },
+            MeetingEvent::Ended { told },
+        ];
+        events.map(|event| entry("R3", 5, event, &["王镇长", "mayor"]))
+    };
+    let owed = |root: &Meeting| root.extension([], &basin()).or(root.late_ending(&basin()));
+    let standing = |Meeting { record, .. }: Meeting| {
+        (record.pin, record.presentation, record.verdicts, record.ended.is_some())
+    };
+    for (early, knowing) in orders(2).into_iter().zip(orders(3)) {
+        let knowing = meeting([r4_joins.clone(), knowing]);
+        assert!(owed(&knowing).is_none());
+        let passed_on = fact(owed(&meeting([r4_joins.clone(), early.clone()])).unwrap());
+        assert!(owed(&meeting([r4_joins.clone(), early, passed_on.clone()])).is_none());
+        let (at_r4, wanted) = (standing(meeting([r4_joins.clone(), passed_on])), standing(knowing));
+        assert_eq!(at_r4, wanted);
+    }
 }
 
 #[test]
@@ -106,7 +136,7 @@ fn a_half_that_is_cut_off_from_the_root_is_hosted_by_its_own_officer() {
 fn a_removal_lapses_with_a_new_invitation_and_a_guest_then_waits_again() {
     let holder = PassHolder { pass: PASS, link: None, site: site("HQ") };
     let (name, who) = Default::default();
-    let removal = Verdict { stamp: WallMs(1), ruling: Ruling::Removed, holder, name, who };
+    let removal = Verdict { stamp: WallMs(1), ruling: Ruling::Removed, holder, name, who, told: 1 };
     let phases = |is_removed| {
         [false, true].map(|is_guest| ParticipantPhase::of(is_guest, Some(&removal), is_removed))
     };
@@ -153,7 +183,7 @@ proptest! {
     fn both_halves_agree_after_a_cut(order in Just(Vec::from_iter(0..9_usize)).prop_shuffle()) {
         let holder = PassHolder { pass: PASS, link: None, site: site("R3") };
         let judged = |ruling| {
-            MeetingEvent::Judged { holder: holder.clone(), stamp: WallMs(7), ruling }
+            MeetingEvent::Judged { holder: holder.clone(), stamp: WallMs(7), ruling, told: 2 }
         };
         let all = [
             opened("R3", 2),
@@ -163,8 +193,8 @@ proptest! {
             entry("HQ", 7, judged(Ruling::Refused), &[]),
             entry("R3", 7, judged(Ruling::Admitted), &[]),
             entry("R3", 8, MeetingEvent::Revoked { link: PASS }, &[]),
-            entry("HQ", 9, MeetingEvent::Ended, &["chief"]),
-            entry("R3", 9, MeetingEvent::Ended, &["r3.officer"]),
+            entry("HQ", 9, MeetingEvent::Ended { told: 2 }, &["chief"]),
+            entry("R3", 9, MeetingEvent::Ended { told: 1 }, &["r3.officer"]),
         ];
         let shuffled = meeting(order.into_iter().map(|nth| all[nth].clone()));
         prop_assert_eq!(&shuffled.record, &meeting(all).record);

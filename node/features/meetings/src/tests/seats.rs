@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use weir_core::clock_and_random::wall;
 use weir_http::user_task::{TaskQuery, TaskScope};
-use weir_media::conference::MemberState;
+use weir_media::conference::{MemberState, MemberView};
 use weir_model::id::{ConferenceId, RecordId};
 
 use super::{Bench, DEVICE, MEETING, member};
@@ -62,8 +62,9 @@ fn a_guest_learns_nothing_and_connects_nothing_until_a_host_admits_him() {
     bench.admit();
     let state = mobile.state();
     assert_eq!([&state["phase"], &state["is_host"]], [&json!("in"), &json!(false)]);
-    assert_eq!(column(&state["people"], "name"), json!(["林国栋", "李工", "王镇长"]));
-    assert_eq!(column(&state["people"], "by"), json!(["telephone", "browser", "telephone"]));
+    assert_eq!(column(&state["people"], "name"), json!(["林国栋", "王镇长", "李工"]));
+    assert!(state["who"].as_str().unwrap().starts_with("李工~"));
+    assert_eq!(column(&state["people"], "by"), json!(["telephone", "telephone", "browser"]));
     assert_eq!(column(&state["people"], "is_speaking"), json!([true, false, false]));
     assert_eq!(column(&state["slots"], "name"), json!(["大坝", "林国栋"]));
     assert!(bench.tasks_of("hq.officer").is_empty());
@@ -131,6 +132,25 @@ fn only_hosts_order_and_only_the_invited_and_the_sites_officers_join() {
 }
 
 #[test]
+fn somebody_on_his_telephone_is_invited_until_he_has_come_by_a_browser() {
+    let bench = Bench::start();
+    let is_invited = |who| bench.tasks_of(who) == ["meeting_invitation"];
+    assert!(is_invited("commander"));
+    bench.change(|view| view.members[0].state = MemberState::Left);
+    assert!(is_invited("commander"), "he has hung up to go to his console");
+    let seat = bench.sit("commander");
+    assert!(!is_invited("commander"));
+    bench.rig.person("commander").delete(&seat).unwrap();
+    assert!(!is_invited("commander"), "he has chosen to leave");
+
+    assert!(!is_invited("clerk"));
+    bench.change(|view| view.members.push(member("1177", "HQ", MemberState::Joined)));
+    assert!(is_invited("clerk"), "he has dialled in");
+    bench.change(|view| view.members[2].state = MemberState::Removed);
+    assert!(!is_invited("clerk"));
+}
+
+#[test]
 fn a_page_is_woken_by_a_change_and_sent_the_people_only_when_they_differ() {
     let bench = Bench::start();
     let (chief, seat) = (bench.rig.person("chief"), bench.sit("chief"));
@@ -143,6 +163,18 @@ fn a_page_is_woken_by_a_change_and_sent_the_people_only_when_they_differ() {
     bench.change(|view| view.members[0].muted = true);
     assert_eq!(column(&next(&second)["people"], "is_muted"), json!([false, true, false]));
     assert_eq!(column(&next(&first)["people"], "is_speaking"), json!([false, true, false]));
+}
+
+#[test]
+fn a_page_that_gets_no_moving_pictures_is_given_stills_instead() {
+    let bench = Bench::start();
+    bench.order(json!({ "order": "show", "camera": "HQ-dam" }));
+    let (chief, seat) = (bench.rig.person("chief"), bench.sit("chief"));
+    let shows = |how: &str| chief.get(&seat).unwrap()["slots"][0]["how"] == how;
+    bench.rig.until("its slot is made ready", || shows("moving"));
+    let switches = json!({ "camera": false, "microphone": false, "tiles": 1, "stills": true });
+    chief.put(&seat, switches).unwrap();
+    bench.rig.until("it is a still", || shows("still"));
 }
 
 #[test]
@@ -207,13 +239,15 @@ fn another_sites_guests_wait_in_the_lobby_and_are_marked_while_it_is_cut_off() {
     bench.admit();
     tell(ParticipantPhase::In);
     bench.change(|view| {
-        view.members.push(member("guest-01", "R3", MemberState::Joined));
+        view.members
+            .push(MemberView { muted: true, ..member("guest-01", "R3", MemberState::Joined) });
         view.missing.insert("R3".parse().unwrap());
     });
     let shown = bench.shown();
     assert_eq!(shown["cut_off"], json!(["三号库"]));
     let person = &shown["people"][1];
     assert_eq!([&person["name"], &person["is_cut_off"]], [&json!("张队长"), &json!(true)]);
+    assert_eq!(person["is_muted"], false, "the order cannot have reached him");
 
     let sites = || bench.rig.block_on(bench.meetings.current(ConferenceId(7))).unwrap();
     bench.rig.until("R3 is told", || sites().record.sites.contains("R3"));
@@ -227,7 +261,7 @@ fn a_field_unit_whose_link_is_not_known_here_is_fetched_from_its_site_while_it_i
     let bench = Bench::start();
     let unit = Picture { source: "field-01".parse().unwrap(), site: "R3".parse().unwrap() };
     let meeting = bench.rig.block_on(bench.meetings.current(ConferenceId(7))).unwrap();
-    let shown = MeetingEvent::Shown { stamp: wall(), camera: Some(unit.clone()) };
+    let shown = MeetingEvent::Shown { stamp: wall(), camera: Some(unit.clone()), told: 1 };
     let change = meeting.to_all(shown, &["巡堤一组"], &bench.rig.core.directory());
     bench.rig.block_on(bench.meetings.write(change)).unwrap();
     let is_fetched = || {
