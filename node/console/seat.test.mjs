@@ -153,6 +153,13 @@ test('a browser that cannot send says why, and offers the telephone once if ther
   ]) assert.equal(said(facts, state), notices, JSON.stringify([facts, state]));
 });
 
+test('somebody without a microphone is told that he can listen, once that is so', () => {
+  const microphone = { state: 'unusable', obstacle: 'missing' };
+  const said = (line) => view({ microphone }, { line }).notices.at(-1).words[1].trim();
+  assert.equal(said('connecting'), 'Nobody hears you: no microphone.');
+  assert.equal(said('joined'), 'Nobody hears you: no microphone. You can listen and watch.');
+});
+
 /** Answers each request with the next of `answers`; a function among them is called instead. */
 async function stay(context, answers) {
   const asked = [];

@@ -34,6 +34,10 @@ export async function openFirefox(stage) {
     'media.autoplay.default': 0, 'media.gmp-manager.updateEnabled': false,
     'media.gmp-gmpopenh264.enabled': false, 'media.cubeb.force_mock_context': true,
     'intl.accept_languages': '"zh-CN"',
+    // A camera and a microphone of its own making, and a way to the node on this machine.
+    'media.navigator.streams.fake': true, 'media.navigator.permission.disabled': true,
+    'media.navigator.permission.fake': true, 'media.peerconnection.ice.loopback': true,
+    'permissions.default.camera': 1, 'permissions.default.microphone': 1,
   };
   const lines = Object.entries(settings).map(([name, value]) => `user_pref("${name}", ${value});\n`);
   writeFileSync(`${profile}/user.js`, lines.join(''));

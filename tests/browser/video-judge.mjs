@@ -30,9 +30,9 @@ export function lookAt(selector) {
   return { ...tile.dataset, colour: at(12, 6), isLit: Math.min(...at(1, 1)) > 225, text: tile.innerText };
 }
 
-/** Runs in the page: the loudest frequency that the enlarged picture plays. */
-async function hear() {
-  const video = document.querySelector('dialog[open] video');
+/** Runs in the page: the loudest frequency that an element plays. */
+async function hear(selector) {
+  const video = document.querySelector(selector);
   if (video.muted || video.paused) return 0;
   const context = new AudioContext();
   const analyser = new AnalyserNode(context, { fftSize: 4_096 });
@@ -62,9 +62,9 @@ export async function sees(browser, { id, colour, shown = colour, hasBFrames }, 
   });
 }
 
-export async function hearsTone(browser, wanted) {
+export async function hearsTone(browser, wanted, selector = 'dialog[open] video') {
   await until('its tone', 20, async () => {
-    const hz = await browser.run(hear);
+    const hz = await browser.run(hear, selector);
     if (Math.abs(hz - wanted) > 30) throw new Error(`${hz} Hz`);
     return true;
   });

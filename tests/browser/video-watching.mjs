@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { LOOPBACK, openChromium, openFirefox } from './video-browsers.mjs';
 import { hears, judge, lookAt, openWall, PATIENCE_S, press, sees } from './video-judge.mjs';
+import { listensWithoutMicrophone, meetsInFirefox } from './video-seats.mjs';
 import { family, SOURCES, until } from './video-sources.mjs';
 
 const SHOWN = SOURCES.filter((one) => !one.isHidden && !one.step);
@@ -175,8 +176,8 @@ const part = (way, open, ...checks) => async (stage, name) => {
 const chromium = (prepare) => () => openChromium(LOOPBACK, prepare);
 
 export const PARTS = {
-  chromium: part('webrtc', chromium(), seesAll, staysLive, enlarges, hearsAll, namesSteps, losesADrone, survives),
-  firefox: part('mp4', openFirefox, seesAll, staysLive, enlarges, hearsAll, namesSteps),
+  chromium: part('webrtc', chromium(), seesAll, staysLive, enlarges, hearsAll, namesSteps, losesADrone, survives, listensWithoutMicrophone),
+  firefox: part('mp4', openFirefox, seesAll, staysLive, enlarges, hearsAll, namesSteps, meetsInFirefox),
   'udp-blocked': part('mp4', chromium(blockUdp), seesAll, staysLive, fallsBehind, enlarges, hearsAll, namesSteps, survives),
   'no-address': part('mp4', chromium(findNoAddress), waitsForNothing),
   'no-video': part('stills', chromium(takeVideoAway), seesAll, namesSteps),

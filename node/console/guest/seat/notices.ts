@@ -73,23 +73,29 @@ const whyBlocked = ({ refusal }: SessionFacts): Words => (
   refusal ? [refusal, refusal] : adviceFor('blocked')
 );
 
-function aboutDevices({ hasWebRtc, microphone, camera, isAsking, carrier }: SeatFacts): Notice[] {
+/** A computer may well have neither device, and needs no other one to take part. */
+const remedyFor = (reason: Reason): Words => (reason === 'missing' ? ['', ''] : adviceFor(reason));
+
+function aboutDevices(facts: SeatFacts): Notice[] {
+  const { hasWebRtc, microphone, camera, isAsking, carrier } = facts;
+  const unheard = (id: 'noDevices' | 'noMicrophone', reason: Reason) => {
+    const remedy = remedyFor(reason);
+    return advised(id, soundOf(facts) === 'on' ? joined(NOTICES.listening, remedy) : remedy, 'telephone');
+  };
   if (!hasWebRtc) {
     const action = carrier === 'telephone' ? undefined : 'telephone';
     return [advised('noWebRtc', adviceFor('unsupported'), action)];
   }
-  const unseen = camera.obstacle ? [advised('noCamera', adviceFor(camera.obstacle))] : [];
+  const unseen = camera.obstacle ? [advised('noCamera', remedyFor(camera.obstacle))] : [];
   if (carrier === 'telephone') {
     const { obstacle } = microphone;
-    return obstacle ? [advised('keptOnTelephone', adviceFor(obstacle)), ...unseen] : unseen;
+    return obstacle ? [advised('keptOnTelephone', remedyFor(obstacle)), ...unseen] : unseen;
   }
   if (microphone.obstacle && microphone.obstacle === camera.obstacle) {
-    return [advised('noDevices', adviceFor(microphone.obstacle), 'telephone')];
+    return [unheard('noDevices', microphone.obstacle)];
   }
   const notices = isAsking ? [plain('asking')] : [];
-  if (microphone.obstacle) {
-    notices.push(advised('noMicrophone', adviceFor(microphone.obstacle), 'telephone'));
-  }
+  if (microphone.obstacle) notices.push(unheard('noMicrophone', microphone.obstacle));
   return [...notices, ...unseen];
 }
 

@@ -230,11 +230,14 @@ export class Seat {
     this.screenSender.follow(this.screen.track, this.screen.track && state.send.screen);
     this.stills.follow(state.slots);
     this.watchCamera(state, isIn && isFilming);
+    // Each still costs the node a decoder and the edge a request, so only the large one is taken.
+    const stills = !hasWebRtc() || this.slots.session.facts.isBlocked;
     this.presence.tell({
       // A mobile in a pocket, or with another app in front, mutes its camera.
       camera: isFilming && !camera.track?.muted,
       microphone: this.carrier === 'telephone' || Boolean(microphone.track?.enabled),
-      tiles: document.hidden || !hasWebRtc() ? 0 : this.tiles,
+      tiles: document.hidden ? 0 : Math.min(this.tiles, stills ? 1 : SLOTS),
+      stills,
     });
   }
 

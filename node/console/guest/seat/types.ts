@@ -76,6 +76,8 @@ export interface Switches {
   camera: boolean;
   microphone: boolean;
   tiles: number;
+  /** Its slots cannot connect. */
+  stills: boolean;
 }
 
 /** Why a stay in a meeting is over. */

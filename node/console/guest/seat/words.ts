@@ -84,8 +84,8 @@ export const NOTES = {
 
 export const NOTICES = {
   noWebRtc: [
-    '这个浏览器不能收发声音和画面。',
-    'This browser carries neither sound nor pictures. ',
+    '这个浏览器不能收发声音和实时画面。',
+    'This browser carries neither sound nor moving pictures. ',
   ],
   noMicrophone: ['别人听不到您：麦克风不可用。', 'Nobody hears you: no microphone. '],
   noCamera: ['别人看不到您：摄像头不可用。', 'Nobody sees you: no camera. '],
@@ -93,6 +93,7 @@ export const NOTICES = {
     '别人听不到也看不到您：麦克风和摄像头不可用。',
     'Nobody hears or sees you: no microphone, no camera. ',
   ],
+  listening: ['您可以收听和观看。', 'You can listen and watch. '],
   keptOnTelephone: [
     '本机麦克风不可用，所以没有挂断您的电话。',
     'No microphone here, so your telephone was not hung up. ',
@@ -100,7 +101,7 @@ export const NOTICES = {
   asking: ['浏览器询问时请点“允许”。', 'Press “Allow” when the browser asks.'],
   soundBlocked: ['声音接不通。', 'The sound does not connect. '],
   soundConnecting: ['正在接通声音…', 'Connecting the sound…'],
-  picturesBlocked: ['画面接不通。', 'The pictures do not connect. '],
+  picturesBlocked: ['实时画面接不通。', 'Moving pictures do not connect. '],
   unsent: ['您的画面没有送到，正在重试。', 'Your picture does not arrive. Trying again.'],
   narrow: [
     '链路较窄，暂停发送您的画面；声音不受影响。',

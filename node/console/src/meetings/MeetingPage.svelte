@@ -4,7 +4,10 @@
   import { onMount, untrack } from 'svelte';
 
   import ReadState from '../forms/ReadState.svelte';
+  import { listed } from '../forms/words';
   import Icon from '../parts/Icon.svelte';
+  import { siteName } from '../state/acts';
+  import { live } from '../state/live.svelte';
   import { t } from '../words/i18n.svelte';
   import { MEETINGS_PAGE } from './contract';
   import Entrance from './Entrance.svelte';
@@ -25,6 +28,11 @@
   const meeting = $derived(desk.polled.value);
   const view = $derived(stay.in(id));
   const hasEnded = $derived(Boolean(meeting?.ended_ms));
+  /** The sites of its people that have no room for sound or pictures. */
+  const unrecorded = $derived([...new Set((live.alarms ?? []).flatMap(({ kind, site, cleared_ms }) => {
+    const isFull = ['footage_no_room', 'recording_no_room'].includes(kind) && cleared_ms === null;
+    return isFull && meeting?.people.some((one) => one.site === site) ? siteName(site) : [];
+  }))]);
   /** A seat hears of each change at once. */
   const speaking = $derived(new Set(
     (view?.state?.people ?? meeting?.people ?? []).flatMap((one) => (one.is_speaking ? one.who : [])),
@@ -47,7 +55,11 @@
         <span class="text"><span class="num">{meeting.number}</span> {meeting.title}</span>
         {#if hasEnded}<span class="tag">{w('hasEnded')}</span>
         {:else}
-          <span class="tag"><Icon name="record" size={12} />{w('recorded')}</span>
+          {#if unrecorded.length > 0}
+            <span class="tag tone-fault" data-testid="meeting-unrecorded">
+              {w('unrecorded', { sites: listed(unrecorded) })}
+            </span>
+          {:else}<span class="tag"><Icon name="record" size={12} />{w('recorded')}</span>{/if}
           {#if meeting.locked}
             <span class="tag"><Icon name="lock" size={12} />{t('conf.locked')}</span>
           {/if}

@@ -27,7 +27,7 @@
   const isUnreached = $derived(UNREACHED.includes(person.state));
   /** A guest whose number is not known can come back only by the link. */
   const isRedialled = $derived(
-    (isUnreached || ['left', 'removed'].includes(person.state)) && !who.startsWith('guest-'),
+    (isUnreached || ['left', 'removed'].includes(person.state)) && !who.includes('~'),
   );
   const isPinned = $derived(meeting.pinned === who);
   /** `is_muted` also holds for somebody who has muted himself, which no host can undo. */
@@ -70,7 +70,8 @@
   {#if meeting.is_host}
     <div class="keys">
       {#if isPinned}{@render key(w('unpin'), { order: 'pin' }, true)}{/if}
-      {#if isJoined}
+      {#if person.is_cut_off}<!-- No order reaches him. -->
+      {:else if isJoined}
         {#if has_picture && !isPinned}{@render key(w('pin'), { order: 'pin', who })}{/if}
         {@render key(
           t(isMutedByHost ? 'conf.unmute' : 'conf.mute'), { order: 'mute', who, on: !isMutedByHost },

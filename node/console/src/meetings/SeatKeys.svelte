@@ -2,17 +2,31 @@
 <script lang="ts">
   import type { SeatView } from '../../guest/seat/view';
   import Icon from '../parts/Icon.svelte';
+  import Trouble from '../parts/Trouble.svelte';
+  import { Requester } from '../state/requester.svelte';
+  import { meetingPath } from './contract';
   import { stay } from './stay.svelte';
   import { w } from './words';
 
   /** `isWhole`: on the meeting's page, where there is room for all keys. */
   let { view, isWhole = false }: { view: SeatView; isWhole?: boolean } = $props();
   const { microphone, camera } = $derived(view);
+  /** A host undoes another host's mute with his own key. */
+  const isLocked = $derived(microphone === 'muted' && !view.state?.is_host);
+  const request = new Requester();
+
+  function pressMicrophone() {
+    if (microphone !== 'muted') return stay.seat?.setMicrophone(microphone !== 'on');
+    if (isLocked || stay.id === null) return;
+    const body = { order: 'mute', who: view.state?.who, on: false };
+    void request.send(`${meetingPath(stay.id)}/orders`, { method: 'POST', body });
+  }
 </script>
 
+<Trouble text={request.trouble} />
 <button
-  type="button" class:on={microphone === 'on' && !stay.isHeld} aria-disabled={microphone === 'muted'}
-  onclick={() => microphone === 'muted' || stay.seat?.setMicrophone(microphone !== 'on')}
+  type="button" class:on={microphone === 'on' && !stay.isHeld} aria-disabled={isLocked}
+  onclick={pressMicrophone}
   data-testid="meeting-microphone" data-state={microphone}
 >
   <Icon name={microphone === 'on' ? 'mic' : 'mute'} size={14} />{w(`microphone.${microphone}`)}

@@ -1,23 +1,30 @@
 <!-- Chooses what everybody sees large: somebody's screen, a field unit or a camera. -->
 <script lang="ts">
+  import type { Camera } from '../contract';
+  import { units } from '../field/units.svelte';
   import { arrows } from '../parts/arrows';
   import Dialog from '../parts/Dialog.svelte';
   import MoreRows from '../parts/MoreRows.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { siteName } from '../state/acts';
   import { allCameras } from '../state/cameras';
+  import { live } from '../state/live.svelte';
   import { matcher } from '../state/matching';
   import { Requester } from '../state/requester.svelte';
   import { session } from '../state/session.svelte';
-  import { t } from '../words/i18n.svelte';
+  import { t, word } from '../words/i18n.svelte';
   import type { Meeting } from './contract';
   import type { MeetingDesk } from './host.svelte';
   import { w } from './words';
+
+  const FAULTS = ['no_room', 'lost', 'camera', 'refused', 'no_way'];
 
   interface Choice {
     testid: string;
     name: string;
     about: string;
+    /** Why nothing would be seen of it now. */
+    fault?: string;
     what: { camera: string } | { who: string };
   }
 
@@ -29,7 +36,7 @@
 
   function screens(areOwn: boolean): Choice[] {
     return meeting.people
-      .filter(({ state, by }) => state === 'joined' && by === 'browser')
+      .filter(({ state, by, is_cut_off }) => state === 'joined' && by === 'browser' && !is_cut_off)
       .filter(({ who }) => (who === session.who?.person) === areOwn)
       .map(({ who, name }) => ({
         testid: `show-screen-${who}`, name: areOwn ? w('myScreen') : w('screenOf', { name }),
@@ -37,10 +44,16 @@
       }));
   }
 
+  function faultOf({ id, site, state }: Camera): string | undefined {
+    if (['cut', 'no-node'].includes(live.site(site)?.health ?? '')) return w('cutOff');
+    if (units.isIdle(id)) return w('notSending');
+    return state && FAULTS.includes(state) ? word('camera', state) : undefined;
+  }
+
   function cameras(areUnits: boolean): Choice[] {
     return allCameras().filter((one) => Boolean(one.is_field_unit) === areUnits).map((one) => ({
-      testid: `show-camera-${one.id}`, name: one.name, what: { camera: one.id },
-      about: `${w(areUnits ? 'fieldUnit' : 'camera')} · ${siteName(one.site)}`,
+      testid: `show-camera-${one.id}`, name: one.name, what: { camera: one.id }, fault: faultOf(one),
+      about: `${w(areUnits ? 'fieldUnit' : 'camera')} · ${siteName(units.siteOf(one))}`,
     }));
   }
 
@@ -73,7 +86,9 @@
       {#each found.slice(0, shown) as one (one.testid)}
         <li>
           <button type="button" class="bare" onclick={() => show(one)} data-row data-testid={one.testid}>
-            <b>{one.name}</b><span class="quiet">{one.about}</span>
+            <b class="grow">{one.name}</b>
+            {#if one.fault}<span class="tag tone-fault">{one.fault}</span>{/if}
+            <span class="quiet">{one.about}</span>
           </button>
         </li>
       {:else}<li class="quiet">{w('noPicture')}</li>{/each}

@@ -9,6 +9,8 @@ export const w = translator({
   running: ['{n} 个正在进行', '{n} going on'],
   past: ['已结束的', 'Past meetings'],
   hasEnded: ['已结束', 'Ended'],
+  unrecorded: ['{sites}磁盘不足，录制不全', 'Not all is recorded: no disk room at {sites}'],
+  notSending: ['未在回传', 'not sending'],
   recorded: ['录音录像中', 'Being recorded'],
   invited: ['邀请了您', 'You are invited'],
   enter: ['进入', 'Open'],
