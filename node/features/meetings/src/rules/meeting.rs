@@ -17,8 +17,8 @@ use super::record::{
 /// A meeting whose root was never heard of again counts as over after this time.
 const UNHEARD_MS_MAX: u64 = 7 * 24 * 3_600_000;
 
-/// Verdicts on people at consoles that a site is told when it joins: the latest.
-const VERDICTS_TOLD_MAX: usize = 32;
+/// Verdicts on people at consoles that a site is told when it joins: the latest. A fact holds 4 KiB.
+const VERDICTS_TOLD_MAX: usize = 12;
 
 pub(crate) type MeetingChange = RecordChange<MeetingRecord>;
 
