@@ -1,6 +1,7 @@
 // The part of `make bench-video` that holds a meeting against Janus. People first only talk, and
 // then send and watch pictures too; what the pictures add is the cost of forwarding them.
 import { spawn } from 'node:child_process';
+import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -46,6 +47,12 @@ async function startLoad(stage, films) {
   const program = process.env.MEETING_LOAD;
   const seats = spawn(program, [LAN.address], { stdio: ['pipe', 'pipe', 'inherit'] });
   stage.children.push(seats);
+  try {
+    // It is one thread. Beside the peer's hundreds it would be starved, and lose packets.
+    setPriority(seats.pid, constants.priority.PRIORITY_HIGHEST);
+  } catch {
+    console.error('  only root may give the load priority; with few cores it may fall behind');
+  }
   const answers = createInterface(seats.stdout)[Symbol.asyncIterator]();
   seats.stdin.on('error', () => {});
   const order = async (what, more) => {

@@ -21,12 +21,16 @@ use str0m::net::{Protocol, Receive};
 use str0m::{Candidate, Event, Input, Output, Rtc};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UdpSocket;
+use tokio::runtime::Builder;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::timeout_at;
 
 /// A browser makes no key frames more often than this, however often it is asked.
 const KEY_FRAME_INTERVAL_MIN: Duration = Duration::from_millis(300);
+/// Packets gather for so long. Waking for each would take the processor that the server needs, and
+/// be charged to it too, as it never is with browsers on other machines.
+const GATHER_DELAY: Duration = Duration::from_millis(3);
 
 #[derive(Deserialize)]
 #[serde(tag = "do", rename_all = "kebab-case", deny_unknown_fields)]
@@ -236,8 +240,13 @@ impl Seats {
     }
 }
 
-#[tokio::main(flavor = "current_thread")]
-async fn main() -> Result<()> {
+fn main() -> Result<()> {
+    let mut runtime = Builder::new_current_thread();
+    runtime.enable_all().on_thread_park(|| std::thread::sleep(GATHER_DELAY));
+    runtime.build()?.block_on(serve())
+}
+
+async fn serve() -> Result<()> {
     let address = std::env::args().nth(1).context("meeting-load OWN-ADDRESS")?.parse()?;
     let (mut seats, mut output) = (Seats::default(), tokio::io::stdout());
     let mut orders = BufReader::new(tokio::io::stdin()).lines();
