@@ -48,6 +48,10 @@ pub(super) struct DeliverySample {
 }
 
 impl DeliverySample {
+    fn sent_kbit_s(&self) -> u32 {
+        u32::try_from(self.sent_bytes * 8 / SAMPLE_INTERVAL.as_millis() as u64).unwrap_or(u32::MAX)
+    }
+
     fn loss_percent(&self) -> u64 {
         self.lost_packets * 100 / self.reported_packets.max(1)
     }
@@ -108,7 +112,9 @@ impl ViewerBandwidth {
         if self.cut_at.is_some_and(|at| now < at + SETTLE_DELAY) {
             return;
         }
-        if self.trial.is_some_and(|trial| trial.fails(now, &sample)) {
+        // A raise that nothing makes use of is not to blame.
+        let sends_more = sample.sent_kbit_s() > self.proven_kbit_s * 5 / 4;
+        if sends_more && self.trial.is_some_and(|trial| trial.fails(now, &sample)) {
             return self.cut(now, self.proven_kbit_s);
         }
         if self.troubled.len() >= TROUBLED_SAMPLES_MAX {
@@ -144,8 +150,7 @@ impl ViewerBandwidth {
     /// `sample` is a good one.
     fn raise(&mut self, now: Instant, sample: &DeliverySample) {
         let Some(limit) = self.limit.filter(|limit| now >= limit.raise_at) else { return };
-        let sent_kbit_s = sample.sent_bytes * 8 / SAMPLE_INTERVAL.as_millis() as u64;
-        let sent_kbit_s = u32::try_from(sent_kbit_s).unwrap_or(u32::MAX).min(limit.kbit_s);
+        let sent_kbit_s = sample.sent_kbit_s().min(limit.kbit_s);
         // With a tenth to spare, in which the queue of a failed raise drains.
         self.proven_kbit_s = self.proven_kbit_s.max(sent_kbit_s * 9 / 10);
         let (until, round_trip_before) = (now + RAISE_INTERVAL, self.last_round_trip);

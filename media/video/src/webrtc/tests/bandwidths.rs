@@ -136,3 +136,18 @@ fn a_raise_that_fails_keeps_what_the_way_has_carried_meanwhile() {
     let kbit_s = way.estimate.kbit_s().unwrap();
     assert!((600..900).contains(&kbit_s), "{kbit_s}");
 }
+
+/// The slots have all that they want at 1,300 kbit/s, and the limit goes on rising.
+#[test]
+fn one_late_report_takes_back_no_raise_that_is_not_used() {
+    let mut way = Way::new(100, 100);
+    way.overloaded(5);
+    way.kbit_s = 10_000;
+    while way.estimate.kbit_s().unwrap() < 2_500 {
+        way.second();
+    }
+    let raised = way.estimate.kbit_s();
+    way.round_trip_ms = 900;
+    way.second();
+    assert_eq!(way.estimate.kbit_s(), raised);
+}
