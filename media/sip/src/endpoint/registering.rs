@@ -17,6 +17,9 @@ use crate::transport::throttle::{Throttle, ThrottleKey, origin};
 
 /// Most sources and users whose wrong passwords are counted one by one.
 const GUESSERS_MAX: usize = 32_768;
+/// After a power cut all devices of a site are challenged before the first has answered, and some
+/// of them twice.
+const NONCES_MAX: usize = 65_536;
 
 pub(super) struct RegisterGate {
     digest: Authenticator,
@@ -38,7 +41,8 @@ pub(super) struct RegisterRefusal {
 impl RegisterGate {
     /// Only MD5 is offered: devices give up at a challenge that they do not know.
     pub(super) fn new(config: &EndpointConfig) -> Result<Self, SipStartError> {
-        let digest = Authenticator::new(Realm::new(config.realm.clone())?, NonceLimits::default());
+        let limits = NonceLimits { nonces_max: NONCES_MAX, ..NonceLimits::default() };
+        let digest = Authenticator::new(Realm::new(config.realm.clone())?, limits);
         let failure_interval_s = config.limits.auth_failure_interval_s.max(1);
         let per_s_milli = 1_000 / u64::from(failure_interval_s);
         let throttle = || Throttle::new(config.limits.auth_failures, per_s_milli, GUESSERS_MAX);
