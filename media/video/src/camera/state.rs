@@ -166,11 +166,11 @@ fn sound_remark(codec: &str) -> BilingualText {
 
 /// What to do about names and passwords: they are in a file of the camera's own site.
 fn login(state: CameraState, why: &str) -> BilingualText {
-    const FILE: (&str, &str) = (
-        "请在摄像机所在站点节点的凭据文件（[cameras] secrets）中",
-        "in the file that [cameras] secrets names at the node of the camera's site",
+    let (zh, en) = (
+        "请在设置中该摄像机的“密码”里，或在其站点节点的凭据文件（[cameras] secrets）中",
+        "under Password in the camera's settings, or else in the file that [cameras] secrets names \
+         at its site's node",
     );
-    let (zh, en) = FILE;
     let (zh, en) = match state {
         CameraState::Locked => (
             format!(
@@ -187,11 +187,13 @@ fn login(state: CameraState, why: &str) -> BilingualText {
         ),
         CameraState::OtherHost => (
             format!(
-                "摄像机地址已改为 {why}，而密码是为原地址保存的，没有发出；若新地址无误，{zh}写 host = \"{why}\""
+                "摄像机地址已改为 {why}，而密码是为原地址保存的，没有发出；若新地址无误，请在设置中重新保存密码；\
+                 密码在凭据文件（[cameras] secrets）中的，写 host = \"{why}\""
             ),
             format!(
                 "the camera's address is now {why}, and the password was saved for another, so it \
-                 was not sent; if the address is right, write host = \"{why}\" {en}"
+                 was not sent; if the address is right, set its password again, or write \
+                 host = \"{why}\" beside it in the file that [cameras] secrets names"
             ),
         ),
         CameraState::UnknownProof => (
