@@ -8,8 +8,8 @@
 # BENCH_VOICE_CALLS, BENCH_VOICE_SECONDS, BENCH_VOICE_SEATS, BENCH_TALK_PRESSES,
 # BENCH_TALK_LISTENERS and BENCH_VIDEO_SECONDS. BENCH_VOICE_ONLY=talk measures talk groups alone.
 # Beside mediamtx and Janus: BENCH_VIDEO_CAMERAS, BENCH_VIDEO_VIEWERS, BENCH_VIDEO_PEOPLE,
-# BENCH_SECONDS and BENCH_ROUNDS; BENCH_VIDEO_ONLY=cameras, viewers, meeting or delay measures that
-# alone.
+# BENCH_SECONDS and BENCH_ROUNDS; BENCH_VIDEO_ONLY=cameras, viewers, meeting, delay or first measures
+# that alone, and satellite the part beside SRT.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
@@ -104,8 +104,8 @@ plans) CARGO_MANIFEST_DIR=$PWD/tests by_itself "$bench" plans ;;
 voice | video)
     # Two sockets a telephone.
     ulimit -n 16384 2>/dev/null || ulimit -n "$(ulimit -H -n)"
-    [[ $1 == video && -n ${BENCH_VIDEO_ONLY:-} ]] || by_itself "$bench" "$1"
-    [[ $1 != video ]] || by_itself bash -c "$with_lan"' && exec "$0" "$@"' \
+    [[ $1 == video && ${BENCH_VIDEO_ONLY:-satellite} != satellite ]] || by_itself "$bench" "$1"
+    [[ $1 != video || ${BENCH_VIDEO_ONLY:-} == satellite ]] || by_itself bash -c "$with_lan"' && exec "$0" "$@"' \
         node tests/browser/video-cost.mjs "$PWD/target/release/weir" "$video_peers/bin" target/bench
     ;;
 esac

@@ -15,7 +15,7 @@ import { ORIGIN, until } from './video-sources.mjs';
 const FILM = { width: 640, height: 360, fps: 15, bits: 16 };
 /** A server that shows fewer of the frames is not measured. */
 const FRAME_SHARE_MIN = 0.8;
-const PEER = 'http://127.0.0.1:18889';
+export const PEER = 'http://127.0.0.1:18889';
 
 /** Runs before the page. */
 function furnish({ width, height, fps, bits }) {
@@ -53,7 +53,7 @@ function furnish({ width, height, fps, bits }) {
 }
 
 /** Runs in the page: the least that sends H.264 by WHIP, or plays a picture by WHEP. */
-async function connect(path) {
+export async function connect(path) {
   const peer = new RTCPeerConnection({ bundlePolicy: 'max-bundle' });
   if (path.endsWith('whip')) {
     const { codecs } = RTCRtpSender.getCapabilities('video');

@@ -1,7 +1,7 @@
 // The part of `make bench-video` that holds Weir against mediamtx and Janus: what recorded cameras,
-// viewers and a meeting cost, and how late a field unit is seen. Each is started anew for each turn
-// under the same foreign load, and all its processes are counted. One JSON object a line; each is
-// also kept, dated, in FIGURES.
+// viewers and a meeting cost, how late a field unit is seen, and how soon a camera. Each is started
+// anew for each turn under the same foreign load, and all its processes are counted. One JSON object
+// a line; each is also kept, dated, in FIGURES.
 //
 //   video-cost.mjs WEIR PEERS FIGURES      bench.sh names the settings
 import { once } from 'node:events';
@@ -9,13 +9,14 @@ import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync }
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { delay } from './video-cost-delay.mjs';
+import { delay, PEER } from './video-cost-delay.mjs';
+import { timeFirstPictures } from './video-cost-first.mjs';
 import { meeting } from './video-cost-meeting.mjs';
 import {
   digits, median, mediamtxVersion, memoryMib, PEER_WEBRTC, processorS, said, SECONDS, setting,
   START_S, sum, times, WARM_UP_MS, WORK_SHARE_MIN,
 } from './video-figures.mjs';
-import { cameraEntry, H264, RTSP, Stage, until } from './video-sources.mjs';
+import { cameraEntry, H264, ORIGIN, RTSP, Stage, until } from './video-sources.mjs';
 
 const CAMERAS = setting('BENCH_VIDEO_CAMERAS', 200);
 const VIEWERS = setting('BENCH_VIDEO_VIEWERS', 100);
@@ -140,7 +141,24 @@ const filmed = (part) => ({
   ours: async (stage, bytesPerS) => measure(await part.ours(stage), part.count, bytesPerS),
   theirs: async (stage, bytesPerS) => measure(await part.theirs(stage), part.count, bytesPerS),
 });
-const PARTS = { cameras: filmed(FILMED.cameras), viewers: filmed(FILMED.viewers), meeting, delay };
+
+const first = {
+  peer: mediamtxVersion,
+  conditions: `one Chromium opens an open camera of 2 Mbit/s by bare WHEP, ${SECONDS} times a round; `
+    + `a key frame every ${KEY_INTERVAL_S} s; Weir with HTTPS and a token, the peer without`,
+  prepare: (stage) => sendFilms(stage, { mbitS: 2, senders: 1 }),
+  async ours(stage) {
+    await stage.found(`${cameraEntry('c0', address(0))}footage = "continuous"\n`);
+    const page = `${ORIGIN}/api/v1/cameras`;
+    return timeFirstPictures({ page, path: `${page}/c0/whep`, token: stage.token(), keyIntervalS: KEY_INTERVAL_S });
+  },
+  theirs(stage) {
+    stage.mediamtx('peer', 18_555, pulled(0), PEER_WEBRTC);
+    return timeFirstPictures({ page: `${PEER}/c0/reader.js`, path: '/c0/whep', keyIntervalS: KEY_INTERVAL_S });
+  },
+  figures: [{ name: 'video.first_picture.p95', unit: 'ms', of: ({ p95Ms }) => p95Ms }],
+};
+const PARTS = { cameras: filmed(FILMED.cameras), viewers: filmed(FILMED.viewers), meeting, delay, first };
 
 async function byTurns(part) {
   const [shared, turns] = [newStage(), { ours: [], theirs: [] }];
