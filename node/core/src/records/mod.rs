@@ -21,12 +21,13 @@ use tokio::sync::{SetOnce, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use weir_consensus::disk::RocksDisk;
-use weir_consensus::site::{InboxFull, RecordError, RecordTable, Site};
+use weir_consensus::site::{InboxFull, JournalError, RecordError, RecordTable, Site};
 use weir_dispatch::alarm::Alarm;
 use weir_dispatch::recovery::SiteRecovery;
+use weir_model::codec::DecodeError;
 use weir_model::directory::Directory;
 use weir_model::id::{PersonId, RecordId, SiteId, WallMs};
-use weir_model::journal::{About, RecordEvent};
+use weir_model::journal::{About, FACT_MAX_BYTES, RecordEvent, TEXTS_MAX_BYTES};
 use weir_model::record::{RecordHeader, RecordState};
 use weir_rules::emergency_mode::{EmergencyMode, EmergencyModeEvent};
 use weir_rules::shift::Shift;
@@ -41,6 +42,10 @@ use crate::wakeup::{self, Wakeup};
 const ALARMS_MAX: usize = 500;
 /// More than there are sites.
 const MODES_MAX: usize = 4_096;
+/// An event with its header, as JSON. The rest of a fact is its place in the journal and its seal.
+pub const EVENT_MAX_BYTES: usize = FACT_MAX_BYTES - 400;
+/// Their salt and their count.
+const TEXTS_OVERHEAD_BYTES: usize = 18;
 
 pub type OpenAlarms = Arc<Vec<(RecordId, Alarm)>>;
 /// The sites at which it is on.
@@ -68,6 +73,22 @@ impl<R: RecordState> RecordChange<R> {
     pub fn to(mut self, sites: impl IntoIterator<Item = SiteId>) -> Self {
         self.header.to.extend(sites);
         self
+    }
+}
+
+/// The journal takes a fact that it cannot hold for a failed disk, and then records nothing more.
+fn check_length(event: &RecordEvent) -> Result<(), JournalError> {
+    let stored = |text: &String| text.len() + if text.len() < 128 { 1 } else { 2 };
+    let texts = TEXTS_OVERHEAD_BYTES + event.texts.iter().map(stored).sum::<usize>();
+    let lengths = [
+        ("event", event.body.len() + event.texts.len(), EVENT_MAX_BYTES),
+        ("texts of a fact", texts, TEXTS_MAX_BYTES),
+    ];
+    match lengths.into_iter().find(|(_, len, max)| len > max) {
+        Some((what, len, max)) => {
+            Err(JournalError::Chain(DecodeError::TooLong { what, len, max }.into()))
+        }
+        None => Ok(()),
     }
 }
 
@@ -185,6 +206,7 @@ impl Records {
         header.to.sort();
         header.to.dedup();
         let event = RecordEvent::new::<R>(record, header, &event, texts);
+        check_length(&event)?;
         self.table()?.write(event, about, has_happened).await
     }
 

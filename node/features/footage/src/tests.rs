@@ -22,7 +22,9 @@ use crate::feature::FootageFeature;
 use crate::records::RECORDS;
 use crate::rules::format::{Frame, PartHeading};
 use crate::rules::part::{FootageGap, GapMark};
-use crate::rules::record::{DAY_MS, FootageEvent, FootageLog, FootageUse, HOUR_DURATION_MS};
+use crate::rules::record::{
+    DAY_MS, FootageEvent, FootageLog, FootageUse, HOUR_DURATION_MS, batches,
+};
 use crate::rules::tests::film;
 use crate::service::message::{FootageBytesRequest, FootageReply, FootageRequest};
 use crate::service::{Footage, FootageInput, now_ms};
@@ -179,6 +181,48 @@ fn old_footage_goes_unless_an_incident_pins_it_and_a_lost_file_is_stated() {
     assert_eq!(stretches(&rig, lost)[0]["gap"], "missing");
     assert_eq!(rig.person("hq.officer").get(&path("", lost)).unwrap()["oldest_ms"], pinned);
     assert!(verified(&rig, lost)["fault"]["en"].as_str().unwrap().contains("missing"));
+}
+
+#[test]
+fn an_incident_pins_a_field_unit_that_came_in_through_the_centre_above_but_not_its_cameras() {
+    let (rig, footage) = start();
+    rig.apply("[[camera]]\nid = 'yard'\nsite = 'HQ'\nname = '院内'\nurl = 'rtsp://127.0.0.1/yard'");
+    let from_ms = (wall().0 - 40 * DAY_MS) / 60_000 * 60_000;
+    let (sites, from) = (vec!["R3".parse().unwrap()], WallMs(from_ms));
+    let extent = IncidentExtent { sites, from, until: Some(from.plus_ms(60_000)), kind: None };
+    let defined = IncidentEvent::Defined { extent, revision: 0, was_closed: false };
+    let mut change = RecordChange::<Incident>::new(INCIDENT_ID, defined);
+    change.header.listed = Some(wall());
+    rig.block_on(rig.core.records.write(change)).unwrap();
+    for source in ["phone", "yard"] {
+        let frames = film(from_ms as i64..from_ms as i64 + 10_000);
+        rig.block_on(footage.deliver(source.parse().unwrap(), frames)).unwrap();
+    }
+    wait_until_saved(&rig, &footage, 2);
+    rig.advance(Duration::from_secs(3_601));
+    wait_until_saved(&rig, &footage, 1);
+    let unit = stretches(&rig, from_ms).remove(0);
+    assert_eq!(json!([unit["gap"], unit["is_pinned"]]), json!([null, true]));
+    assert_eq!(footage.files.footage.backed_up.borrow().as_ref().unwrap().len(), 1);
+}
+
+#[test]
+fn the_journal_takes_what_two_hundred_cameras_have_to_tell_and_outlives_a_fact_that_is_too_long() {
+    let (rig, _footage) = start();
+    let (records, at) = (&rig.core.records, wall());
+    let id = FootageLog::id(&rig.core.sites.own, at.0 / HOUR_DURATION_MS);
+    let write = |marks| {
+        let change = RecordChange::<FootageLog>::new(id, FootageEvent::Paused { marks });
+        rig.block_on(records.write(change))
+    };
+    let source = |nth| format!("HQ-camera-{nth}").parse().unwrap();
+    let mark = |nth| GapMark { source: source(nth), at, cause: FootageGap::NodeDown };
+    let marks: Vec<_> = (0..200).map(mark).collect();
+    assert!(write(marks.clone()).is_err());
+    for (_, some) in batches(marks, |mark| mark.at) {
+        write(some).unwrap();
+    }
+    assert_eq!(rig.block_on(records.get::<FootageLog>(id)).unwrap().marks.len(), 200);
 }
 
 #[test]

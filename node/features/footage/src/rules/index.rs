@@ -84,8 +84,9 @@ pub(crate) struct IndexInput {
     pub(crate) now_ms: u64,
     pub(crate) parts: Vec<IndexPart>,
     pub(crate) marks: Vec<(u64, FootageGap)>,
-    /// Since when the site is silent. What it would have repeated does not hold beyond that.
-    pub(crate) silent_since_ms: Option<u64>,
+    /// The times of which the site has told nothing: it is silent, or has lost its disk. What it
+    /// would have repeated holds only until a part may have begun that it did not get to tell of.
+    pub(crate) silences: Vec<Range<u64>>,
     /// Where two parts overlap, the one that is otherwise hidden is shown.
     pub(crate) shows_other: bool,
     /// The cause of a gap of which nothing is on record.
@@ -180,7 +181,10 @@ impl IndexInput {
             let live = self.parts.iter().filter(|part| !part.held.traits.is_late);
             let next_part = live.filter(|part| part.at(part.held.ms) > at).map(|part| part.at(0));
             let runs_out = cause.is_repeated().then(|| at.saturating_add(MARK_DURATION_MAX_MS));
-            let runs_out = runs_out.map(|end| end.min(self.silent_since_ms.unwrap_or(end).max(at)));
+            let silences = self.silences.iter().filter(|silence| at < silence.end);
+            let doubted =
+                silences.map(|one| one.start.saturating_sub(PART_DURATION_MAX_MS).max(at));
+            let runs_out = runs_out.map(|end| doubted.fold(end, u64::min));
             canvas.paint(
                 at..next_part.chain(runs_out).fold(next_mark, u64::min),
                 Some(cause),

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use weir_core::records::EVENT_MAX_BYTES;
 use weir_model::format::THIRD_LEVEL;
 use weir_model::id::{CameraId, Hash, NodeId, RecordId, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
@@ -13,8 +14,8 @@ use super::part::{FootageGap, FootagePart, GapMark, PartKey, hashed_id};
 
 pub(crate) const HOUR_DURATION_MS: u64 = 3_600_000;
 pub(crate) const DAY_MS: u64 = 24 * HOUR_DURATION_MS;
-/// What a list may take of one fact.
-const LIST_MAX_BYTES: usize = 10_000;
+/// What a list may take of one fact, beside its header and its event's name.
+const LIST_MAX_BYTES: usize = EVENT_MAX_BYTES - 200;
 
 /// A part is as it was sealed up to here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -2,12 +2,15 @@
 //! What an incident pins is never removed, and may exceed the quota: recording goes on while the
 //! disk has room.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
-use weir_model::id::{SiteId, WallMs};
+use weir_consensus::blob::BlobId;
+use weir_model::directory::Directory;
+use weir_model::id::{RecordId, SiteId, WallMs};
 use weir_rules::incident::IncidentExtent;
 
-use super::part::{FootageGap, PART_DURATION_MAX_MS};
+use super::part::{FootageGap, PART_DURATION_MAX_MS, source_id};
 use super::record::DAY_MS;
 
 pub(crate) const USUAL_DAYS: u32 = 30;
@@ -67,6 +70,35 @@ impl PinnedTimes {
 
     pub(crate) fn contains(&self, began: WallMs) -> bool {
         self.0.iter().any(|times| times.contains(&began.0))
+    }
+}
+
+/// What incidents pin of one site's footage. Field units and guests of the sites below come in
+/// through its edge, so the incidents of those sites pin whatever is not one of its cameras.
+#[derive(Debug)]
+pub(crate) struct SitePins {
+    own: PinnedTimes,
+    /// By the incidents of the site and of all below it.
+    pub(crate) widest: PinnedTimes,
+    cameras: BTreeSet<RecordId>,
+}
+
+impl SitePins {
+    pub(crate) fn of(incidents: &[IncidentExtent], site: &SiteId, directory: &Directory) -> Self {
+        let is_within =
+            |one: &SiteId| one == site || directory.chain_of_command(one).contains(site);
+        let within = incidents.iter().filter(|one| one.sites.iter().any(is_within));
+        let cameras = directory.cameras.values().filter(|camera| camera.site == *site);
+        Self {
+            own: PinnedTimes::of(incidents, Some(site)),
+            widest: PinnedTimes::of(&within.cloned().collect::<Vec<_>>(), None),
+            cameras: cameras.map(|camera| source_id(site, &camera.id)).collect(),
+        }
+    }
+
+    pub(crate) fn holds(&self, part: BlobId) -> bool {
+        let times = if self.cameras.contains(&part.record) { &self.own } else { &self.widest };
+        times.contains(part.began)
     }
 }
 

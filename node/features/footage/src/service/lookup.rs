@@ -20,7 +20,7 @@ use crate::rules::index::{
 };
 use crate::rules::part::{FootageGap, FootagePart, PartKey};
 use crate::rules::record::{FootageLog, HOUR_DURATION_MS};
-use crate::rules::retention::PinnedTimes;
+use crate::rules::retention::SitePins;
 
 /// Two days, of which one may have 25 hours.
 pub(crate) const WINDOW_DURATION_MAX_MS: u64 = 49 * HOUR_DURATION_MS;
@@ -94,12 +94,15 @@ impl Footage {
         if unexplained == FootageGap::Unknown && !is_start_known {
             marks.extend(self.mark_before(window, first_hour).await?);
         }
+        let losses = self.records.disk_losses(site).await?;
+        let lost = losses.iter().map(|loss| loss.end.at.0..loss.began.0);
+        let silent = self.silent_since_ms(site).map(|since_ms| since_ms..u64::MAX);
         let input = IndexInput {
             window: *from_ms..until_ms,
             now_ms: clock_and_random::wall().0,
             parts: self.located(site, &log).await?,
             marks: marks.iter().map(|mark| (mark.at.0, mark.cause)).collect(),
-            silent_since_ms: self.silent_since_ms(site),
+            silences: lost.chain(silent).collect(),
             shows_other: *shows_other,
             unexplained,
             is_brief,
@@ -136,7 +139,8 @@ impl Footage {
             let here = blobs.into_iter().filter(|(_, blob)| is_here(*blob)).map(|(key, _)| key);
             io::Result::Ok(here.collect::<BTreeSet<PartKey>>())
         });
-        let (here, pins) = (here.await?, PinnedTimes::of(&self.incidents().await?, Some(site)));
+        let here = here.await?;
+        let pins = SitePins::of(&self.incidents().await?, site, &self.directory());
         let locate = |(node, part): &(NodeId, FootagePart)| {
             let (is_here, summary) = (here.contains(&part.key), &part.summary);
             let is_elsewhere = *node != self.sites.me && self.sites.site_of(*node).is_some();
@@ -147,7 +151,7 @@ impl Footage {
             let damaged = damage.map(|damage| (damage.after_ms, FootageGap::Damaged));
             let traits = PartTraits {
                 is_late: part.is_late,
-                is_pinned: pins.contains(part.key.0),
+                is_pinned: pins.holds(part.blob(site)),
                 is_h265: summary.is_h265,
                 has_sound: summary.has_sound,
             };

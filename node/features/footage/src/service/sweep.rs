@@ -20,7 +20,9 @@ use weir_model::record::RecordState;
 use super::{CLIPS_FOLDER, Footage, TRANSIT_FOLDER};
 use crate::rules::part::{FootageGap, source_id};
 use crate::rules::record::{DAY_MS, FootageEvent, FootageLog, HOUR_DURATION_MS, batches};
-use crate::rules::retention::{FootageUsage, PinnedTimes, Sweep, USUAL_DAYS, quota_bytes};
+use crate::rules::retention::{
+    FootageUsage, PinnedTimes, SitePins, Sweep, USUAL_DAYS, quota_bytes,
+};
 
 /// All files are counted and their ages judged so often.
 const WHOLE_SWEEP_INTERVAL: Duration = Duration::from_secs(3_600);
@@ -119,9 +121,11 @@ impl Footage {
             let (footage, pins) = (self.clone(), PinnedTimes::of(&incidents, None));
             self.parts().on_disk(move |_| footage.count_all(now, pins)).await?;
         }
-        let (status, pins) = (&self.status, PinnedTimes::of(&incidents, Some(&self.sites.own)));
+        let (status, own) = (&self.status, &self.sites.own);
+        let pins = SitePins::of(&incidents, own, &self.directory());
         let allowed = self.renew_allowance().await?;
-        let mut sweep = Sweep::new(now, pins, status.used_bytes.load(Ordering::Relaxed), allowed);
+        let used = status.used_bytes.load(Ordering::Relaxed);
+        let mut sweep = Sweep::new(now, PinnedTimes::default(), used, allowed);
         let kept_days = self.kept_days();
         let shortest = kept_days.values().copied().fold(USUAL_DAYS, u32::min);
         for day in self.parts().on_disk(BlobStore::days).await? {
@@ -132,7 +136,9 @@ impl Footage {
             let mut due = BTreeMap::<FootageGap, Vec<_>>::new();
             for (blob, bytes) in self.parts().on_disk(move |store| store.list_day(day)).await? {
                 let days = kept_days.get(&blob.record).copied().unwrap_or(USUAL_DAYS);
-                if let Some(cause) = sweep.judge(blob.began, bytes, days) {
+                if !pins.holds(blob)
+                    && let Some(cause) = sweep.judge(blob.began, bytes, days)
+                {
                     due.entry(cause).or_default().push((blob, bytes));
                 }
             }
@@ -225,17 +231,17 @@ impl Footage {
     /// The list comes from the journal, so a new disk fetches back what it lacks.
     async fn list_pinned(self: &Arc<Self>) -> Result<(), RecordError> {
         let (own, now) = (&self.sites.own, clock_and_random::wall());
-        let pins = PinnedTimes::of(&self.incidents().await?, Some(own));
-        let hours = pins
-            .0
-            .iter()
-            .map(|times| times.start / HOUR_DURATION_MS..=times.end.min(now.0) / HOUR_DURATION_MS);
+        let pins = SitePins::of(&self.incidents().await?, own, &self.directory());
+        let hours =
+            pins.widest.0.iter().map(|times| {
+                times.start / HOUR_DURATION_MS..=times.end.min(now.0) / HOUR_DURATION_MS
+            });
         let hours: BTreeSet<u64> = hours.flat_map(|one| one.rev().take(PINNED_HOURS_MAX)).collect();
         let mut pinned: Vec<PinnedPart> = Vec::new();
         for hour in hours.into_iter().rev().take(PINNED_HOURS_MAX) {
             let log: FootageLog = self.records.get(FootageLog::id(own, hour)).await?;
             let kept = log.parts.values().filter(|(node, part)| {
-                pins.contains(part.key.0) && !log.removed.contains_key(&(part.key, *node))
+                pins.holds(part.blob(own)) && !log.removed.contains_key(&(part.key, *node))
             });
             pinned
                 .extend(kept.filter_map(|(_, one)| Some((one.blob(own), one.sha256?, one.bytes))));
