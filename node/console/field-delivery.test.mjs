@@ -83,3 +83,10 @@ test('only the node itself can make the mobile give a recording up', async (cont
     assert.equal(await start(context, { interfere: answer }).deliver(), outcome);
   }
 });
+
+test('a node whose clock is ahead makes no mobile give a new recording up', async (context) => {
+  const type = 'urn:weir:problem:field-link-expired';
+  const { deliver } = start(context, { interfere: () => Response.json({ type }, { status: 401 }) });
+  assert.equal(await deliver({ untilMs: Date.now() - 60_000 }), 'postponed');
+  assert.equal(await deliver({ untilMs: Date.now() - 25 * 3_600_000 }), 'refused');
+});

@@ -74,6 +74,8 @@
     {#if isOpen && !session.isViewer}
       <TalkButton link={link.id} name={link.name} />
       <button type="button" onclick={onshare} data-act="share">{@render named(w('share'))}</button>
+    {/if}
+    {#if (isOpen || link.state === 'unconfirmed') && !session.isViewer}
       <button type="button" onclick={() => (revoking = new Requester())} data-act="revoke">
         {@render named(w('revoke'))}
       </button>

@@ -25,7 +25,10 @@
   const isSending = (one: FieldLink) => fieldUnits.standing(one) === 'sending';
   const sending = $derived(fieldUnits.open.filter(isSending));
   const open = $derived([...sending, ...fieldUnits.open.filter((one) => !isSending(one))]);
-  const ended = $derived(fieldUnits.all.filter(({ state }) => state !== 'open'));
+  const suspended = $derived(fieldUnits.all.filter(({ state }) => state === 'unconfirmed'));
+  const ended = $derived(fieldUnits.all.filter(
+    ({ state }) => state !== 'open' && state !== 'unconfirmed',
+  ));
   const addressed = $derived(fieldUnits.open.find(({ id }) => id === route.link)?.source ?? null);
   let large = $derived(addressed);
 
@@ -67,6 +70,7 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="panel-body" tabindex="0" role="region" aria-label={w('title')}>
     <ReadState polled={fieldUnits.polled} />
+    {#if suspended.length > 0}{@render rows(suspended, 'field-suspended')}{/if}
     {#if open.length > 0}{@render rows(open, 'field-open')}
     {:else if fieldUnits.polled.value}<Empty title={w('none')} testid="field-empty" />{/if}
     {#if ended.length > 0}

@@ -6,7 +6,8 @@ import type { FieldLink } from './contract';
 const HEARD_AGE_MAX_MS = 30_000;
 
 export type Standing =
-  | 'sending' | 'notSending' | 'silent' | 'unopened' | 'unknown' | 'expired' | 'revoked' | 'void';
+  | 'sending' | 'notSending' | 'silent' | 'unopened' | 'unknown'
+  | 'expired' | 'revoked' | 'void' | 'unconfirmed';
 
 /** `ageMs` is how old the node's answer is: an old one does not say that anybody sends now,
  * nor does one after which a request has failed. */

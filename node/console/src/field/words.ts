@@ -18,6 +18,10 @@ export const w = translator({
   expired: ['已过期', 'Expired'],
   revoked: ['已撤销', 'Revoked'],
   void: ['已作废', 'Void'],
+  unconfirmed: [
+    '已暂停：站点更换过磁盘，请在该站点的“值班”页确认',
+    'Suspended after a replaced disk: confirm it on that site’s Duty page',
+  ],
   talking: ['对讲中', 'Talking'],
   heard: ['最后联系 {ago}', 'Last heard {ago}'],
   until: ['有效至 {at}', 'Until {at}'],

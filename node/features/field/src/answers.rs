@@ -143,6 +143,8 @@ impl FieldLinks {
         let mut texts: Vec<_> = link.record.texted.values().map(sms).collect();
         texts.sort_by_key(|one| one.sent.at_ms);
         let presence = match is_own {
+            // A node that stands by hears no unit.
+            true if !self.sites.has_devices() => None,
             true => Some((self.presences.get(id), self.judge(|at| at.now))),
             false => published(&self.live, served_by, id),
         };

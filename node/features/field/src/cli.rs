@@ -110,6 +110,9 @@ fn line(link: &FieldLink) -> String {
         LinkState::Expired => tr!("已过期", "expired"),
         LinkState::Revoked => tr!("已撤销", "revoked"),
         LinkState::Void => tr!("已作废", "void"),
+        LinkState::Unconfirmed => {
+            tr!("待确认，见 weir recovery show", "unconfirmed; see weir recovery show")
+        }
     });
     if link.is_undelivered {
         words.push(tr!(

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{FromRequestParts, State};
+use axum::extract::{FromRequestParts, Query, State};
 use axum::http::HeaderMap;
 use axum::http::request::Parts;
 use axum::response::{NoContent, Response};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use weir_cameras::api::pushing::field_whip;
 use weir_core::clock_and_random::wall;
 use weir_http::guest::Guest;
@@ -17,6 +17,7 @@ use weir_model::text;
 
 use crate::link::FieldUnit;
 use crate::presence::UnitPosition;
+use crate::problems;
 use crate::state::{FieldUnits, Shared};
 
 /// The unit of an open link.
@@ -31,14 +32,17 @@ impl FromRequestParts<Arc<FieldUnits>> for Admitted {
     ) -> Result<Self, Problem> {
         let unit = units.admit(&parts.headers).await?;
         if !units.sites.has_devices() {
-            return Err(Problem::busy(text!(
-                "本站现由另一节点服务；请稍后再试，或向值班室要一个新的链接",
-                "the site's other node serves now; try again, or ask for a new link"
-            )));
+            return Err(problems::stands_by());
         }
         units.note(unit.id, |presence| presence.see(wall()));
         Ok(Self(unit))
     }
+}
+
+/// Tells two mobiles on one link apart.
+#[derive(Debug, Deserialize)]
+pub(crate) struct PageQuery {
+    page: Option<u32>,
 }
 
 #[derive(Debug, Serialize)]
@@ -53,10 +57,13 @@ pub(crate) struct UnitState {
     is_sending: bool,
     is_watched: bool,
     is_talking: bool,
+    is_heard: bool,
+    /// The page whose picture `is_sending` and `is_watched` are about.
+    page: Option<u32>,
 }
 
 pub(crate) async fn state(State(units): Shared, Admitted(unit): Admitted) -> Json<UnitState> {
-    let demand = units.video.field_demand(&unit.source);
+    let (demand, presence) = (units.video.field_demand(&unit.source), units.presences.get(unit.id));
     Json(UnitState {
         id: unit.id,
         name: unit.name,
@@ -66,13 +73,16 @@ pub(crate) async fn state(State(units): Shared, Admitted(unit): Admitted) -> Jso
         kbit_s: demand.kbit_s,
         is_sending: demand.is_sending,
         is_watched: demand.is_watched,
-        is_talking: units.presences.get(unit.id).is_talking,
+        is_talking: presence.is_talking,
+        is_heard: presence.is_heard,
+        page: presence.page,
     })
 }
 
 pub(crate) async fn whip(
     State(units): Shared,
     Admitted(unit): Admitted,
+    Query(PageQuery { page }): Query<PageQuery>,
     guest: Guest,
     headers: HeaderMap,
     offer: String,
@@ -81,11 +91,21 @@ pub(crate) async fn whip(
     if !units.open.borrow().contains_key(&unit.id) {
         units.look().await?;
     }
-    field_whip(&units.video, &unit.source, &guest, &headers, offer).await
+    let answer = field_whip(&units.video, &unit.source, &guest, &headers, offer).await?;
+    units.note(unit.id, |presence| presence.page = page);
+    Ok(answer)
 }
 
-pub(crate) async fn leave(State(units): Shared, Admitted(unit): Admitted) -> NoContent {
-    units.video.end_field(&unit.source);
+/// A page that was displaced does not end the other one's picture.
+pub(crate) async fn leave(
+    State(units): Shared,
+    Admitted(unit): Admitted,
+    Query(PageQuery { page }): Query<PageQuery>,
+) -> NoContent {
+    if units.presences.get(unit.id).page == page {
+        units.video.end_field(&unit.source);
+        units.note(unit.id, |presence| presence.page = None);
+    }
     NoContent
 }
 

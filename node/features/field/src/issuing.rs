@@ -81,7 +81,18 @@ impl FieldLinks {
             let (expires, page) = (wall().plus_ms(lasts_ms), url + "field");
             let (token_hash, way) = (self.derive(id, expires).hash(), request.way);
             let told = told([&self.sites.own, &site, &served_by], &directory);
-            let terms = LinkTerms { site, served_by, way, page, person, expires, token_hash };
+            let newest_node = self.sites.agreed.borrow().state.members.keys().next_back().copied();
+            let terms = LinkTerms {
+                site,
+                served_by,
+                way,
+                page,
+                person,
+                expires,
+                token_hash,
+                directory_version: directory.version,
+                newest_node,
+            };
             let mut change = RecordChange::<LinkRecord>::new(id, LinkEvent::Issued { terms });
             (change.header.listed, change.texts) = (Some(expires), vec![name]);
             self.records.try_write_for_site(change.by(who).to(told), &self.sites).await?;

@@ -4,13 +4,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use weir_core::fact_text::records::texts;
 use weir_core::records::RecordChange;
+use weir_dispatch::recovery::SiteRecovery;
 use weir_model::directory::Directory;
 use weir_model::id::{CameraId, PersonId, RecordId, SiteId, WallMs};
 
 use crate::record::{LinkEntry, LinkEvent, LinkRecord, LinkTerms};
-
-/// How long after its expiry a link still delivers what was queued.
-const LATE_MS_MAX: u64 = 24 * 3_600_000;
 
 /// The holder of a link.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,8 +25,9 @@ pub struct FieldUnit {
     pub expires: WallMs,
 }
 
-/// A link is `void` when its person or site has left the directory, or when one of its sites has
-/// since lost a disk, which may have held its revocation.
+/// A link is `unconfirmed` when one of its sites has lost a disk, which may have held its
+/// revocation, until a person there confirms it. It is `void` when that site did not get it back,
+/// or when its person or site has left the directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "FieldLinkState")]
@@ -37,12 +36,22 @@ pub(crate) enum LinkState {
     Expired,
     Revoked,
     Void,
+    Unconfirmed,
+}
+
+/// What lost disks mean for a link. The later variant is the graver.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Doubt {
+    Confirmable,
+    Lasting,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum LinkRefusal {
     Expired,
     Invalid,
+    /// It may open again, so the mobile keeps what it has queued.
+    Unconfirmed,
 }
 
 /// What a guest comes with.
@@ -67,8 +76,7 @@ pub(crate) struct Link {
     pub(crate) terms: LinkTerms,
     pub(crate) issued: LinkEntry,
     pub(crate) record: LinkRecord,
-    /// When the last replacement of a disk at one of its sites began.
-    pub(crate) disk_replaced: Option<WallMs>,
+    doubt: Option<Doubt>,
 }
 
 impl Link {
@@ -90,34 +98,61 @@ impl Link {
             issued: issued.at,
             expires: terms.expires,
         };
-        Some(Self { unit, terms, issued, record, disk_replaced: None })
+        Some(Self { unit, terms, issued, record, doubt: None })
     }
 
     pub(crate) fn sites(&self) -> [&SiteId; 3] {
         [&self.issued.site, &self.terms.site, &self.terms.served_by]
     }
 
+    /// Takes in the disks that one of its sites has lost.
+    pub(crate) fn weigh(&mut self, recovery: &SiteRecovery) {
+        let (id, newest) = (self.unit.id, self.terms.newest_node);
+        let is_overlooked = recovery.losses().any(|loss| {
+            let is_older = self.issued.at < loss.began && newest < Some(loss.node);
+            is_older && recovery.doubted_by(id) < Some(loss.node)
+        });
+        let doubt = recovery.is_unknown(id).then_some(Doubt::Confirmable);
+        self.doubt = self.doubt.max(doubt).max(is_overlooked.then_some(Doubt::Lasting));
+    }
+
+    fn has_left(&self, directory: &Directory) -> bool {
+        let LinkTerms { person, site, .. } = &self.terms;
+        person.as_ref().is_some_and(|one| !directory.people.contains_key(one))
+            || !directory.sites.contains_key(site)
+    }
+
+    /// Whether it is void by the directory, and its record does not say so yet.
+    pub(crate) fn awaits_voiding(&self, at: &Circumstances<'_>) -> bool {
+        at.directory.version > self.terms.directory_version
+            && self.has_left(at.directory)
+            && self.record.may_deliver(at.now)
+    }
+
     pub(crate) fn state(&self, at: &Circumstances<'_>) -> LinkState {
         let restoring = at.restoring.filter(|_| self.sites().contains(&at.own));
-        let is_lost = self.disk_replaced.max(restoring).is_some_and(|began| self.issued.at < began);
-        let LinkTerms { person, site, expires, .. } = &self.terms;
-        let has_left = person.as_ref().is_some_and(|one| !at.directory.people.contains_key(one))
-            || !at.directory.sites.contains_key(site);
+        let is_doubted =
+            self.doubt.is_some() || restoring.is_some_and(|began| self.issued.at < began);
+        let is_void = self.record.is_voided
+            || self.doubt == Some(Doubt::Lasting)
+            || self.has_left(at.directory);
         match () {
             () if self.record.revoked.is_some() || self.record.is_closed => LinkState::Revoked,
-            () if is_lost || has_left => LinkState::Void,
-            () if at.now >= *expires => LinkState::Expired,
+            () if is_void => LinkState::Void,
+            () if is_doubted && self.record.may_deliver(at.now) => LinkState::Unconfirmed,
+            () if at.now >= self.terms.expires => LinkState::Expired,
             () => LinkState::Open,
         }
     }
 
     pub(crate) fn admits(&self, errand: Errand, at: &Circumstances<'_>) -> Result<(), LinkRefusal> {
-        let is_in_time = errand == Errand::Queued && at.now.since(self.terms.expires) < LATE_MS_MAX;
+        let is_in_time = errand == Errand::Queued && self.record.may_deliver(at.now);
         match self.state(at) {
             _ if self.terms.served_by != *at.own => Err(LinkRefusal::Invalid),
             LinkState::Open => Ok(()),
             LinkState::Expired if is_in_time => Ok(()),
             LinkState::Expired => Err(LinkRefusal::Expired),
+            LinkState::Unconfirmed => Err(LinkRefusal::Unconfirmed),
             LinkState::Revoked | LinkState::Void => Err(LinkRefusal::Invalid),
         }
     }

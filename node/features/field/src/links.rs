@@ -77,11 +77,11 @@ impl FieldLinks {
         if let Some((_, links)) = known.as_ref().filter(|(read, _)| *read == version) {
             return Ok(links.clone());
         }
-        let (mut links, mut losses, now) = (KnownLinks::default(), BTreeMap::new(), wall());
+        let (mut links, mut recoveries, now) = (KnownLinks::default(), BTreeMap::new(), wall());
         // A link is listed under its expiry.
         let listed = table.listed::<LinkRecord>(WallMs(u64::MAX), KNOWN_MAX).await?;
         for (_, id) in listed.into_iter().filter(|(at, _)| now.since(*at) < KNOWN_MS_MAX) {
-            if let Some(link) = self.read_with(id, &mut losses).await? {
+            if let Some(link) = self.read_with(id, &mut recoveries).await? {
                 links.by_token.insert(link.terms.token_hash, id);
                 links.all.insert(id, link);
             }
@@ -96,15 +96,16 @@ impl FieldLinks {
     async fn read_with(
         &self,
         id: RecordId,
-        losses: &mut BTreeMap<SiteId, Option<WallMs>>,
+        recoveries: &mut BTreeMap<SiteId, SiteRecovery>,
     ) -> Result<Option<Link>, RecordError> {
         let Some(mut link) = Link::new(id, self.records.get(id).await?) else { return Ok(None) };
         for site in link.sites().map(SiteId::clone) {
-            if !losses.contains_key(&site) {
-                let all = self.records.disk_losses(&site).await?;
-                losses.insert(site.clone(), all.iter().map(|loss| loss.began).max());
+            if !recoveries.contains_key(&site) {
+                recoveries.insert(site.clone(), self.records.get(SiteRecovery::id(&site)).await?);
             }
-            link.disk_replaced = link.disk_replaced.max(losses.get(&site).copied().flatten());
+            if let Some(recovery) = recoveries.get(&site) {
+                link.weigh(recovery);
+            }
         }
         Ok(Some(link))
     }
@@ -129,15 +130,21 @@ impl FieldLinks {
     }
 
     async fn admit_for(&self, errand: Errand, headers: &HeaderMap) -> Result<FieldUnit, Problem> {
+        // A new disk does not have all links yet, and a mobile gives up on one that is invalid.
+        let unknown = match self.records.is_restoring() {
+            true => LinkRefusal::Unconfirmed,
+            false => LinkRefusal::Invalid,
+        };
         let known = self.known().await?;
         let link = LinkToken::shown_in(headers).and_then(|token| known.opened_by(token));
         let admitted = link
-            .ok_or(LinkRefusal::Invalid)
+            .ok_or(unknown)
             .and_then(|link| self.judge(|at| link.admits(errand, at)).map(|()| link.unit.clone()));
         admitted.map_err(|why| {
             self.refusals.send_modify(|[expired, invalid]| match why {
                 LinkRefusal::Expired => *expired += 1,
                 LinkRefusal::Invalid => *invalid += 1,
+                LinkRefusal::Unconfirmed => {}
             });
             problems::refused(why)
         })
@@ -168,7 +175,7 @@ impl FieldLinks {
     }
 
     pub fn set_talking(&self, id: RecordId, is_talking: bool) {
-        self.note(id, |presence| presence.is_talking = is_talking);
+        self.note(id, |presence| (presence.is_talking, presence.is_heard) = (is_talking, false));
     }
 
     /// Returns once the link is not open.

@@ -35,7 +35,14 @@ impl UnitPosition {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Presence {
     pub(crate) is_sending: bool,
+    /// A dispatcher has asked for its line.
     pub(crate) is_talking: bool,
+    /// Somebody is on that line, and does not hold the call.
+    #[serde(skip)]
+    pub(crate) is_heard: bool,
+    /// The page whose offer was taken last.
+    #[serde(skip)]
+    pub(crate) page: Option<u32>,
     pub(crate) seen_ms: Option<u64>,
     pub(crate) position: Option<UnitPosition>,
 }

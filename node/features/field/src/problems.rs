@@ -9,6 +9,13 @@ use crate::link::LinkRefusal;
 /// A revoked link gets the same answer as one that never was.
 pub(crate) fn refused(why: LinkRefusal) -> Problem {
     let (name, title, detail) = match why {
+        LinkRefusal::Unconfirmed => {
+            return Problem::busy(text!(
+                "站点更换了磁盘，此链接待值班室确认；请保持页面打开，有险情请立即打电话",
+                "a disk was replaced, and the duty room has to confirm this link; keep the page \
+                 open, and telephone a danger now"
+            ));
+        }
         LinkRefusal::Expired => (
             "field-link-expired",
             text!("链接已过期", "the link has run out"),
@@ -24,6 +31,13 @@ pub(crate) fn refused(why: LinkRefusal) -> Problem {
         ),
     };
     Problem::new(StatusCode::UNAUTHORIZED, name, title, detail)
+}
+
+pub(crate) fn stands_by() -> Problem {
+    Problem::busy(text!(
+        "本站现由另一节点服务；请稍后再试，或向值班室要一个新的链接",
+        "the site's other node serves now; try again, or ask for a new link"
+    ))
 }
 
 pub(crate) fn unknown(id: &str) -> Problem {

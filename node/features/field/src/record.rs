@@ -10,8 +10,11 @@ use weir_core::records::searched::{FactKind, Searched};
 use weir_guests::link::LinkWay;
 use weir_model::cluster::refusal::BilingualText;
 use weir_model::format::THIRD_LEVEL;
-use weir_model::id::{Hash, PersonId, RequestKey, SiteId, WallMs};
+use weir_model::id::{Hash, NodeId, PersonId, RequestKey, SiteId, WallMs};
 use weir_model::record::{RecordEntry, RecordState};
+
+/// How long after its expiry a link still delivers what was queued.
+pub(crate) const LATE_MS_MAX: u64 = 24 * 3_600_000;
 
 pub const RECORDS: &[RecordKind] = &[&LINK];
 
@@ -19,8 +22,11 @@ const LINK: Declaration<LinkRecord> = Declaration {
     lists_open: false,
     sentence,
     searched: Searched::under(FactKind::Picture),
-    // Nobody could confirm that a link was not revoked, so `Link::state` voids it.
-    after_lost_disk: AfterLostDisk::Stands,
+    // The lost disk may have held its revocation.
+    after_lost_disk: AfterLostDisk::Confirm {
+        lasts: LinkRecord::may_deliver,
+        concerns: |link, site, _| link.sites().is_some_and(|all| all.contains(&site)),
+    },
 };
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +40,11 @@ pub(crate) struct LinkTerms {
     pub(crate) person: Option<PersonId>,
     pub(crate) expires: WallMs,
     pub(crate) token_hash: Hash,
+    /// A node with an older directory cannot tell whether its person or site has left.
+    #[serde(default)]
+    pub(crate) directory_version: u64,
+    /// The last node that had joined. No disk that was replaced until then held anything of it.
+    pub(crate) newest_node: Option<NodeId>,
 }
 
 /// The first text of each fact is the unit's name.
@@ -53,6 +64,8 @@ pub(crate) enum LinkEvent {
     Revoked,
     /// The serving site has heard of a revocation at another site.
     Closed,
+    /// Its person or site has left the directory. A new entry with that id does not inherit it.
+    Voided,
 }
 
 pub(crate) type LinkEntry = RecordEntry<LinkEvent>;
@@ -64,6 +77,25 @@ pub(crate) struct LinkRecord {
     pub(crate) began: Option<WallMs>,
     pub(crate) revoked: Option<LinkEntry>,
     pub(crate) is_closed: bool,
+    pub(crate) is_voided: bool,
+}
+
+impl LinkRecord {
+    fn terms(&self) -> Option<&LinkTerms> {
+        let LinkEvent::Issued { terms } = &self.issued.as_ref()?.event else { return None };
+        Some(terms)
+    }
+
+    fn sites(&self) -> Option<[&SiteId; 3]> {
+        let (issued, terms) = self.issued.as_ref().zip(self.terms())?;
+        Some([&issued.site, &terms.site, &terms.served_by])
+    }
+
+    /// Whether nothing on record keeps it from delivering what was queued.
+    pub(crate) fn may_deliver(&self, now: WallMs) -> bool {
+        let has_ended = self.revoked.is_some() || self.is_closed || self.is_voided;
+        !has_ended && self.terms().is_some_and(|terms| now.since(terms.expires) < LATE_MS_MAX)
+    }
 }
 
 fn is_first(new: &LinkEntry, old: Option<&LinkEntry>) -> bool {
@@ -87,6 +119,7 @@ impl RecordState for LinkRecord {
             }
             LinkEvent::Began => self.began = self.began.max(Some(entry.at)),
             LinkEvent::Closed => self.is_closed = true,
+            LinkEvent::Voided => self.is_voided = true,
             LinkEvent::Issued { .. } | LinkEvent::Texted { .. } | LinkEvent::Revoked => {}
         }
     }
@@ -137,6 +170,10 @@ fn sentence(
         LinkEvent::Closed => message(
             format!("{name} 的单兵链接已在接入站点失效"),
             format!("the serving site has closed the field link of {name}"),
+        ),
+        LinkEvent::Voided => message(
+            format!("{name} 的单兵链接作废：其人员或站点已不在目录中"),
+            format!("the field link of {name} is void: its person or site has left the directory"),
         ),
     }
 }

@@ -56,8 +56,14 @@ impl FieldUnits {
                 news.push((link, LinkEvent::Began));
             }
         }
-        let closed = ended.into_iter().filter(|link| link.awaits_closing());
-        for (link, event) in news.into_iter().chain(closed.map(|link| (link, LinkEvent::Closed))) {
+        for link in ended {
+            if link.awaits_closing() {
+                news.push((link, LinkEvent::Closed));
+            } else if self.judge(|at| link.awaits_voiding(at)) {
+                news.push((link, LinkEvent::Voided));
+            }
+        }
+        for (link, event) in news {
             self.records.write(link.change(event, &self.directory())).await?;
         }
         read.map(|()| is_watching || !open.is_empty())

@@ -91,7 +91,13 @@ fn patrol_line(patrol: &Patrol) -> String {
         "每 {interval_min} 分钟，至 {until}，最近 {all} 轮漏巡 {missed} 轮",
         "every {interval_min} min until {until}, {missed} of the last {all} rounds missed"
     );
-    format!("{id}  {site}  {section}  {leader_name}  {state}  {rounds}")
+    let is_cut = patrol.rounds.iter().any(|one| one.state == PatrolRoundState::Unknown);
+    let cut = if is_cut {
+        tr!("；站点失联，有的轮次不明", "; some unknown: a site is cut off")
+    } else {
+        String::new()
+    };
+    format!("{id}  {site}  {section}  {leader_name}  {state}  {rounds}{cut}")
 }
 
 fn report_line(report: &PatrolReport) -> String {

@@ -40,8 +40,10 @@ pub struct Patrols {
     pub(crate) counters: PatrolCounters,
     /// Held while a request looks for its record and writes it.
     pub(crate) writing: tokio::sync::Mutex<()>,
-    /// When each link's recent reports came.
-    pub(crate) arrivals: Mutex<Vec<(RecordId, WallMs)>>,
+    /// The recent reports, also those that the disk did not take.
+    pub(crate) arrivals: Mutex<Vec<ReportTimes>>,
+    /// Each link's last report that the disk did not take. Its team is not missing.
+    pub(crate) unwritten: Mutex<BTreeMap<RecordId, ReportTimes>>,
     /// Spares reading each report again: its times never change.
     times: Mutex<BTreeMap<(WallMs, RecordId), ReportTimes>>,
 }
@@ -72,8 +74,8 @@ impl Patrols {
         water: Arc<Water>,
         telephone: Arc<dyn LeaderTelephone>,
     ) -> Self {
-        let (counters, writing, arrivals, times) = Default::default();
-        Self { links, water, telephone, counters, writing, arrivals, times }
+        let (counters, writing, arrivals, unwritten, times) = Default::default();
+        Self { links, water, telephone, counters, writing, arrivals, unwritten, times }
     }
 
     pub(crate) async fn open_patrols(&self) -> Result<Vec<(RecordId, PatrolRecord)>, RecordError> {
@@ -88,8 +90,7 @@ impl Patrols {
             if known.is_some() {
                 all.extend(known);
             } else if let Some(words) = self.records.get::<ReportRecord>(id).await?.words() {
-                let (link, made) = (words.finding.link, words.finding.made);
-                let one = ReportTimes { id, link, made, received: words.received };
+                let one = words.times(id);
                 all.push(one);
                 let mut times = lock(&self.times);
                 times.insert(key, one);
@@ -99,6 +100,17 @@ impl Patrols {
             }
         }
         Ok(all)
+    }
+
+    /// What these links have sent since then, whether or not it is on record.
+    pub(crate) async fn heard_since(
+        &self,
+        since: WallMs,
+        links: &[RecordId],
+    ) -> Result<Vec<ReportTimes>, RecordError> {
+        let mut all = self.made_since(since).await?;
+        all.extend(lock(&self.unwritten).values().filter(|one| one.made >= since));
+        Ok(of_team(&all, links))
     }
 }
 

@@ -13,11 +13,13 @@ use weir_model::directory::Person;
 use weir_model::id::{RecordId, WallMs};
 use weir_model::record::RecordState;
 
-use crate::alarms::{DANGER, MISSED, missed_alarm_id};
+use crate::alarms::{DANGER, MISSED, missed_round};
 use crate::records::patrol::{PatrolEvent, PatrolRecord, PatrolTerms};
-use crate::state::{OPEN_PATROLS_MAX, Patrols, of_team};
+use crate::state::{OPEN_PATROLS_MAX, Patrols, listed};
 
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+/// A patrol ends with its links, and so within a week after it was set.
+const SET_AGE_MAX_MS: u64 = 8 * 86_400_000;
 
 /// One of this site's patrols, as a look has read it.
 struct Watched<'a> {
@@ -35,7 +37,8 @@ impl Watched<'_> {
 
 pub(crate) async fn run(patrols: Arc<Patrols>) {
     let mut wakeup = patrols.records.wakeup(&patrols.sites, LOOK_INTERVAL);
-    let mut watcher = Watcher { patrols, calls: JoinSet::new(), rung: BTreeSet::new() };
+    let mut watcher =
+        Watcher { patrols, calls: JoinSet::new(), rung: BTreeSet::new(), last_look: None };
     loop {
         wakeup.wait().await;
         while watcher.calls.try_join_next().is_some() {}
@@ -61,14 +64,16 @@ struct Watcher {
     calls: JoinSet<()>,
     /// The rounds for which this node has rung, in case the disk did not take that.
     rung: BTreeSet<(RecordId, u64)>,
+    /// With the table's count of changes to patrols.
+    last_look: Option<(WallMs, Option<u64>)>,
 }
 
 impl Watcher {
     /// Returns when the next round is to be judged.
     async fn look(&mut self, now: WallMs) -> Result<Option<WallMs>, RecordError> {
-        let patrols = self.patrols.clone();
+        let (patrols, mut outcome) = (self.patrols.clone(), self.resume(now).await);
         let open = patrols.records.open_to_act_on::<PatrolRecord>(OPEN_PATROLS_MAX).await?;
-        let (mut next, mut running, mut outcome) = (Vec::new(), 0, Ok(()));
+        let (mut next, mut running) = (Vec::new(), 0);
         for (id, record) in &open {
             let Some(terms) = record.terms().filter(|one| one.site == patrols.sites.own) else {
                 continue;
@@ -79,18 +84,40 @@ impl Watcher {
             running += u64::from(timetable.from <= now);
         }
         self.rung.retain(|(id, round)| {
-            open.iter().any(|(other, record)| other == id && record.last_missed() < *round)
+            open.iter().any(|(other, record)| other == id && !record.missed.contains_key(round))
         });
         patrols.counters.running.store(running, Ordering::Relaxed);
         outcome.and(self.end_alarms().await).map(|()| next.into_iter().min())
     }
 
+    /// Opens the patrols again that a clock has closed while it was ahead.
+    async fn resume(&mut self, now: WallMs) -> Result<(), RecordError> {
+        let (records, own) = (&self.patrols.records, &self.patrols.sites.own);
+        let changes = records.table()?.changes().borrow().get(PatrolRecord::KIND).copied();
+        if self.last_look.is_none_or(|(at, seen)| now < at || seen != changes) {
+            let span = (WallMs(now.0.saturating_sub(SET_AGE_MAX_MS)), WallMs(u64::MAX));
+            for (_, id) in listed::<PatrolRecord>(records, span, OPEN_PATROLS_MAX).await? {
+                let record: PatrolRecord = records.get(id).await?;
+                let Some(terms) = record.terms().filter(|one| one.site == *own) else { continue };
+                if !record.is_open()
+                    && record.ended.is_none()
+                    && now < terms.timetable.span(terms.timetable.count()).end
+                {
+                    let patrol = Watched { id, record: &record, terms };
+                    records.write(patrol.change(PatrolEvent::Resumed)).await?;
+                }
+            }
+        }
+        self.last_look = Some((now, changes));
+        Ok(())
+    }
+
     async fn judge(&mut self, patrol: &Watched<'_>, now: WallMs) -> Result<(), RecordError> {
         let (patrols, timetable) = (self.patrols.clone(), patrol.terms.timetable);
         let judged = timetable.judged(now);
-        let reports = patrols.made_since(timetable.span(judged).start).await?;
-        let reports = of_team(&reports, &patrol.terms.links);
-        if let Some(round) = timetable.to_raise(patrol.record.last_missed(), &reports, now) {
+        let reports =
+            patrols.heard_since(timetable.span(judged).start, &patrol.terms.links).await?;
+        if let Some(round) = timetable.to_raise(patrol.record.last_missed(judged), &reports, now) {
             // The alarm and the call do not wait for a disk that fails.
             let section = patrol.record.section();
             let raised = patrols.raise_missed(patrol.id, patrol.terms, section, round).await;
@@ -154,18 +181,21 @@ impl Watcher {
         let records = &self.patrols.records;
         let record: PatrolRecord = records.get(id).await?;
         let Some(terms) = record.terms() else { return Ok(is_seen) };
-        let (round, timetable) = (record.last_missed(), terms.timetable);
-        let newest = missed_alarm_id(id, terms, round);
-        if record.ended.is_some() || alarm != newest {
-            return Ok(record.ended.is_some() || alarm > newest);
+        let (round, timetable) = (missed_round(alarm, terms), terms.timetable);
+        let judged = timetable.judged(wall());
+        let is_replaced = record.last_missed(judged) > round
+            || self.rung.iter().any(|(patrol, rung)| *patrol == id && *rung > round);
+        // A round that lies ahead was raised by a clock that has since been set back.
+        if record.ended.is_some() || is_replaced || (is_seen && round > judged) {
+            return Ok(true);
         }
         let span = timetable.span(round);
-        let reports = of_team(&self.patrols.made_since(span.start).await?, &terms.links);
+        let reports = self.patrols.heard_since(span.start, &terms.links).await?;
         let is_heard = timetable.is_heard_since(round, &reports);
         if is_heard && record.heard < round {
             let was_in_time = reports.iter().any(|one| span.contains(&one.made));
             let patrol = Watched { id, record: &record, terms };
-            records.write(patrol.change(PatrolEvent::Heard { round, was_in_time })).await?;
+            records.write_or_log(patrol.change(PatrolEvent::Heard { round, was_in_time })).await;
         }
         Ok(is_heard || (is_seen && !record.is_open()))
     }

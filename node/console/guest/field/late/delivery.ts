@@ -13,6 +13,8 @@ const REST_MAX_MS = 20_000;
 const FILE_MAX_BYTES = 8 << 20;
 /** A node that asks so often for what it was sent is busy with another page of this link. */
 const SETBACKS_MAX = 3;
+/** A link delivers for a day after it ran out, so no younger recording is too late. */
+const TOO_LATE_AGE_MIN_MS = 23 * 3_600_000;
 
 export type DeliveryOutcome =
   /** The node has its time, or wants none of it. */
@@ -42,14 +44,17 @@ class Undelivered extends Error {
 }
 
 /** Only the node's own words end a recording. A proxy or a Wi-Fi's login page may say anything. */
-function outcomeOf(problemType: unknown): DeliveryOutcome {
+function outcomeOf(problemType: unknown, ageMs: number): DeliveryOutcome {
   const name = /^urn:weir:problem:(.*)/.exec(String(problemType))?.[1];
   if (name === 'recording-damaged') return 'damaged';
+  // The node's clock is ahead.
+  if (name === 'field-link-expired' && ageMs < TOO_LATE_AGE_MIN_MS) return 'postponed';
   if (name === 'field-link-invalid' || name === 'field-link-expired') return 'refused';
   return name ? 'postponed' : 'offline';
 }
 
-async function ask<T>({ base, token }: Recording, path: string, body?: ArrayBuffer): Promise<T> {
+async function ask<T>(recording: Recording, path: string, body?: ArrayBuffer): Promise<T> {
+  const { base, token, untilMs } = recording;
   const abort = new AbortController();
   const timer = setTimeout(() => abort.abort(), body ? PIECE_TIMEOUT_MS : QUESTION_TIMEOUT_MS);
   try {
@@ -62,7 +67,7 @@ async function ask<T>({ base, token }: Recording, path: string, body?: ArrayBuff
       signal: abort.signal,
     });
     const answer = await response.json();
-    if (!response.ok) throw new Undelivered(outcomeOf(answer.type));
+    if (!response.ok) throw new Undelivered(outcomeOf(answer.type, Date.now() - untilMs));
     return answer;
   } catch (error) {
     throw error instanceof Undelivered ? error : new Undelivered('offline');

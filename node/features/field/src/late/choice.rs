@@ -11,6 +11,16 @@ const RECORDING_DURATION_MAX_MS: u64 = 120_000;
 /// Footage takes a longer pause before a key frame for a gap.
 const PAUSE_MAX_MS: i64 = 1_000;
 
+/// The part of `asked` in which a link was open. `None`: it lies ahead, and cannot be judged yet.
+pub(super) fn open_time(life: Range<u64>, asked: Range<u64>, now_ms: u64) -> Option<Range<u64>> {
+    let earliest = match now_ms < life.start {
+        // The clock was set back, so nobody knows when the link's life began by it.
+        true => now_ms.saturating_sub(life.end.saturating_sub(life.start)),
+        false => life.start,
+    };
+    (asked.start <= now_ms).then(|| asked.start.max(earliest)..asked.end.min(life.end).min(now_ms))
+}
+
 /// A recording by the node's clock.
 #[derive(Debug)]
 pub(super) struct TimedRecording {

@@ -34,9 +34,9 @@ use weir_model::text;
 use weir_ops::doctor::Snapshot;
 use weir_video::camera::{DemuxError, Sources};
 
-use self::choice::TimedRecording;
+use self::choice::{TimedRecording, open_time};
 use self::inbox::{Inbox, InboxRefusal, RECORDING_MAX_BYTES, RecordingName, RecordingPiece};
-use crate::{FieldLinks, FieldUnit};
+use crate::{FieldLinks, FieldUnit, problems};
 
 const PIECE_MAX_BYTES: usize = 256 << 10;
 const DEMUXERS_MAX: usize = 2;
@@ -108,7 +108,7 @@ impl FromRequestParts<Arc<LateRecordings>> for AdmittedLate {
     ) -> Result<Self, Problem> {
         let unit = late.links.admit_late(&parts.headers).await?;
         // A pair's other node has no footage of the unit, and would take all its time for a gap.
-        if late.links.sites.has_devices() { Ok(Self(unit)) } else { Err(busy()) }
+        if late.links.sites.has_devices() { Ok(Self(unit)) } else { Err(problems::stands_by()) }
     }
 }
 
@@ -170,13 +170,20 @@ async fn upload(
     Ok(Json(UploadProgress { received_bytes, is_stored: true }))
 }
 
-/// Only a time at which the link was open can be missing.
+/// Only a time at which the link was open can be missing. The mobile deletes what is not, so a
+/// clock that was set back must not pass for that.
 async fn missing(
     late: &LateRecordings,
     unit: &FieldUnit,
     time: Range<u64>,
 ) -> Result<Vec<Range<u64>>, Problem> {
-    let time = time.start.max(unit.issued.0)..time.end.min(unit.expires.0).min(wall().0);
+    let time = open_time(unit.issued.0..unit.expires.0, time, wall().0).ok_or_else(|| {
+        Problem::busy(text!(
+            "这段录像的时间晚于节点的时钟，仍留在手机上；请告知值班室核对时钟",
+            "this recording is ahead of the node's clock and stays on the mobile; have the duty \
+             room check that clock"
+        ))
+    })?;
     if time.is_empty() {
         return Ok(Vec::new());
     }

@@ -175,6 +175,16 @@ fn a_link_that_has_run_out_delivers_only_its_own_time_and_a_revoked_one_nothing(
 }
 
 #[test]
+fn a_clock_that_was_set_back_makes_no_mobile_delete_its_recordings() {
+    let mobile = Mobile::start();
+    assert_eq!(mobile.put(45_000, MATROSKA, 0..MATROSKA.len()).0, 503);
+    mobile.bench.rig.advance(Duration::from_secs(25));
+    mobile.deliver(45_000, MATROSKA);
+    assert_eq!(mobile.gaps(40, 50), [[40, 45], [48, 50]]);
+    assert_eq!(super::choice::open_time(900..1_200, 0..480, 500), Some(200..480));
+}
+
+#[test]
 fn a_node_that_stands_by_takes_nothing_and_the_mobile_delivers_when_it_serves() {
     let serves = Arc::new(AtomicBool::new(true));
     let asked = serves.clone();

@@ -141,6 +141,7 @@ impl UnitLine {
                 return;
             }
             self.phase.send_replace(phase);
+            units.note(unit.id, |presence| presence.is_heard = phase.is_heard(&view));
             for (act, connection) in acts.into_iter().filter_map(|act| Some((act, view.line?))) {
                 // A call that still rings is acted on again.
                 let _ = self.phones.act(&self.number, connection, act).await;
@@ -156,18 +157,23 @@ impl UnitLine {
 
     /// The call's own facts have only the number, so the journal is told whose it was.
     async fn note(&self, units: &UnitLines, unit: &FieldUnit, call: &ConsoleCallView) {
-        let (name, number) = (&unit.name, &self.number);
         let caller = format!("{} {}", call.name, call.with);
-        let caller = caller.trim();
-        let note = text!(
-            "{caller} 与单兵“{name}”对讲（{number}）。",
-            "{caller} talks to the field unit “{name}” ({number})."
-        );
-        if let Err(error) = units.site.note(None, note.to_string()).await {
+        if let Err(error) =
+            units.site.note(None, remark(&self.number, caller.trim(), &unit.name)).await
+        {
             tracing::warn!(
                 %error,
                 "日志繁忙，一次对讲未能记录 / a call to a field unit found no room in the journal"
             );
         }
     }
+}
+
+/// It begins with the number, by which the journal tells it from what a person has typed.
+pub(super) fn remark(number: &str, caller: &str, name: &str) -> String {
+    text!(
+        "{number}：{caller} 与单兵“{name}”对讲。",
+        "{number}: {caller} talks to the field unit “{name}”."
+    )
+    .to_string()
 }

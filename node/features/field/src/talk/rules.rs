@@ -17,6 +17,11 @@ pub(super) enum LinePhase {
 }
 
 impl LinePhase {
+    pub(super) fn is_heard(self, view: &ConsoleView) -> bool {
+        let call = view.calls.iter().find(|call| self == Self::Talking(call.id));
+        call.is_some_and(|call| call.state == ConsoleCallState::Talking && !call.held_there)
+    }
+
     /// `waited_ms` counts from the last request. A line takes one call in its life.
     pub(super) fn step(self, waited_ms: u64, view: &ConsoleView) -> (Self, Vec<Act>) {
         let calls = || view.calls.iter().filter(|call| call.state != ConsoleCallState::Ended);

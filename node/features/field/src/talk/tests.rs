@@ -63,6 +63,15 @@ fn a_line_answers_its_first_caller_and_ends_with_that_call() {
 }
 
 #[test]
+fn a_unit_is_not_heard_before_its_number_is_dialled_or_while_it_is_held() {
+    let (talking, mut call) = (LinePhase::Talking(CallId([1; 16])), view(true, &[(1, Talking)]));
+    assert!(!LinePhase::Ready.is_heard(&view(true, &[])));
+    assert!(talking.is_heard(&call));
+    call.calls[0].held_there = true;
+    assert!(!talking.is_heard(&call));
+}
+
+#[test]
 fn a_line_waits_seconds_for_the_unit_and_then_a_minute_for_the_call() {
     let after = |ms, connected| LinePhase::Connecting.step(ms, &view(connected, &[])).0;
     assert_eq!(
@@ -70,6 +79,12 @@ fn a_line_waits_seconds_for_the_unit_and_then_a_minute_for_the_call() {
         [LinePhase::Connecting, LinePhase::Over]
     );
     assert_eq!([71_999, 72_000].map(|ms| after(ms, true)), [LinePhase::Ready, LinePhase::Over]);
+}
+
+#[test]
+fn a_call_to_a_unit_is_not_taken_for_an_entry_of_the_duty_log() {
+    let remark = line::remark("*4210000001", "林国栋 1101", "东堤一组");
+    assert_eq!(weir_core::fact_text::notes::typed(&remark, false), None);
 }
 
 #[test]

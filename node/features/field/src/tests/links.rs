@@ -157,10 +157,41 @@ fn the_link_of_a_person_who_leaves_the_directory_is_void() {
     bench.opens_nothing(&token, INVALID);
     assert!(!bench.delivers_late(&token));
     assert_eq!(bench.shown(&id)["state"], "void");
+
+    let read = || bench.rig.block_on(bench.units.read(id.parse().unwrap())).unwrap().unwrap();
+    bench.rig.until("the record says so", || read().record.is_voided);
+    bench.rig.apply(&WALKER.replace("王堤", "新人"));
+    bench.opens_nothing(&token, INVALID);
 }
 
 #[test]
-fn a_link_from_before_a_lost_disk_is_void_since_its_revocation_may_be_lost() {
+fn after_a_lost_disk_a_link_waits_to_be_confirmed_and_its_mobile_gives_nothing_up() {
+    let bench = Bench::start();
+    let (records, directory) = (&bench.rig.core.records, bench.rig.core.directory());
+    let ((id, token), (revoked, _)) = (bench.issue(json!({})), bench.issue(json!({})));
+    bench.revoke(&revoked);
+    bench.rig.advance(Duration::from_secs(1));
+    let status = |token: &str| bench.guest("GET", "state", token, JSON, "").0;
+    let (node, record, began) = (NodeId(9), id.parse().unwrap(), wall());
+    records.set_restoring(Some(began));
+    assert_eq!([status(&token), status(&"A".repeat(22))], [503; 2]);
+    assert_eq!(bench.rig.block_on(records.to_confirm()).unwrap(), [("field_link", record)]);
+
+    let note =
+        |event| bench.rig.block_on(records.change_recovery(event, None, &directory)).unwrap();
+    let last = FactId { node: NodeId(1), incarnation: Incarnation(1), seq: 1 };
+    let loss = DiskLoss { node, began, end: JournalEnd { at: began, id: last } };
+    note(RecoveryEvent::Doubted { node, kind: "field_link".into(), record });
+    note(RecoveryEvent::Fetched { loss });
+    records.set_restoring(None);
+    assert_eq!((status(&token), bench.delivers_late(&token)), (503, false));
+    assert_eq!(bench.shown(&id)["state"], "unconfirmed");
+    note(RecoveryEvent::Confirmed { node, record });
+    assert!(bench.opens(&token) && bench.delivers_late(&token));
+}
+
+#[test]
+fn a_link_that_a_new_disk_did_not_get_back_is_void_since_its_revocation_may_be_lost() {
     let bench = Bench::start();
     let records = &bench.rig.core.records;
     let (_, old) = bench.issue(json!({}));
@@ -238,4 +269,26 @@ fn a_unit_publishes_at_once_and_is_ended_when_its_link_runs_out() {
     let late = weir_cameras::api::pushing::field_whip(video, &unit.source, &guest, &sdp, offer);
     assert!(bench.rig.block_on(late).is_err());
     assert_eq!(video.camera(&unit.source).unwrap().name, "巡堤一组");
+}
+
+#[test]
+fn a_page_learns_that_another_has_its_link_and_cannot_end_that_picture() {
+    let bench = Bench::start();
+    let (_, token) = bench.issue(json!({}));
+    let sender = || bench.guest("GET", "state", &token, JSON, "").1["page"].take();
+    let offer = VIEWER_OFFER.replace("a=recvonly", "a=sendonly");
+    for (page, sdp, expected) in [(1, offer.as_str(), 1), (2, &offer, 2), (3, "v=0", 2)] {
+        bench.guest(
+            "POST",
+            &format!("whip?page={page}"),
+            &token,
+            "application/sdp",
+            sdp.to_owned(),
+        );
+        assert_eq!(sender(), expected);
+    }
+    bench.guest("DELETE", "whip?page=1", &token, JSON, "");
+    assert_eq!(sender(), 2);
+    bench.guest("DELETE", "whip?page=2", &token, JSON, "");
+    assert!(sender().is_null());
 }

@@ -2,12 +2,14 @@
 
 use proptest::prelude::*;
 use record_samples::check;
+use weir_dispatch::recovery::{DiskLoss, JournalEnd, RecoveryEvent, SiteRecovery};
 use weir_guests::link::LinkWay;
 use weir_guests::link::sms::{LinkSms, LinkSmsReply};
 use weir_model::codec::{decode, encode};
 use weir_model::directory::{Directory, read};
-use weir_model::id::{Hash, NodeId, RecordId, SiteId, WallMs};
-use weir_model::record::RecordState;
+use weir_model::id::{Hash, Incarnation, NodeId, RecordId, SiteId, WallMs};
+use weir_model::journal::FactId;
+use weir_model::record::{RecordEntry, RecordState};
 
 use crate::link::{Circumstances, Errand, Link, LinkRefusal};
 use crate::presence::{Presence, UnitPosition};
@@ -38,6 +40,8 @@ fn issued(node: u64, at_ms: u64) -> LinkEntry {
         person: None,
         expires: WallMs(EXPIRES_MS),
         token_hash: Hash([node as u8; 32]),
+        directory_version: 4,
+        newest_node: Some(NodeId(5)),
     };
     entry(node, "R3", at_ms, LinkEvent::Issued { terms })
 }
@@ -73,6 +77,34 @@ fn a_revocation_at_another_site_is_pending_until_the_serving_site_has_closed_the
     assert!(!link([issued(3, 1_000), entry(1, "HQ", 2_000, LinkEvent::Revoked)]).awaits_closing());
     let heard_first = link([issued(3, 1_000), closed]);
     assert_eq!(admits(&heard_first, "HQ", 4_000), [Err(LinkRefusal::Invalid); 2]);
+}
+
+#[test]
+fn a_new_machine_whose_clock_is_ahead_voids_no_link_that_was_issued_after_it_joined() {
+    let after_loss = |replacement| {
+        let (node, began) = (NodeId(replacement), WallMs(9_000));
+        let id = FactId { node: NodeId(1), incarnation: Incarnation(1), seq: 1 };
+        let loss = DiskLoss { node, began, end: JournalEnd { at: began, id } };
+        let (event, mut recovery) = (RecoveryEvent::Fetched { loss }, SiteRecovery::default());
+        let texts = Vec::new();
+        recovery.fold(RecordEntry { node, site: site("R3"), at: began, who: None, event, texts });
+        let mut link = link([issued(3, 1_000)]);
+        link.weigh(&recovery);
+        admits(&link, "HQ", 2_000)[0]
+    };
+    assert_eq!([after_loss(5), after_loss(6)], [Ok(()), Err(LinkRefusal::Invalid)]);
+}
+
+#[test]
+fn a_directory_that_is_still_catching_up_voids_no_link_for_good() {
+    let awaits = |version| {
+        let (mut directory, own) = (basin(), &site("HQ"));
+        directory.version = version;
+        directory.sites.remove(&site("R3"));
+        let at = Circumstances { directory: &directory, own, restoring: None, now: WallMs(2_000) };
+        link([issued(3, 1_000)]).awaits_voiding(&at)
+    };
+    assert_eq!([awaits(3), awaits(5)], [false, true]);
 }
 
 #[test]

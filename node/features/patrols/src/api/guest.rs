@@ -24,7 +24,7 @@ use crate::records::derived_id;
 use crate::records::report::{AttachmentSlot, Finding, ReportEvent, ReportRecord, ReportWords};
 use crate::rules::chainage::Chainage;
 use crate::rules::danger::DykeDanger;
-use crate::rules::rounds::MINUTE_DURATION_MS;
+use crate::rules::rounds::{MINUTE_DURATION_MS, ReportTimes};
 use crate::state::{Patrols, Shared, of_team};
 
 pub(super) const NAME_CHARS_MAX: usize = 40;
@@ -32,6 +32,8 @@ const REMARK_CHARS_MAX: usize = 500;
 /// A link that has got into wrong hands cannot bury the other alarms at once.
 const REPORTS_PER_SPAN_MAX: usize = 30;
 const SPAN_DURATION_MS: u64 = 10 * MINUTE_DURATION_MS;
+/// More than two of the longest rounds.
+const UNWRITTEN_AGE_MAX_MS: u64 = 3 * 86_400_000;
 
 #[derive(Debug, Deserialize)]
 struct SentReport {
@@ -111,17 +113,29 @@ impl SentReport {
 }
 
 impl Patrols {
-    fn count_arrival(&self, link: RecordId, now: WallMs) -> Result<(), Problem> {
+    /// A mobile repeats a report while the disk fails, and that must not shut out its next.
+    fn count_arrival(&self, report: ReportTimes) -> Result<(), Problem> {
         let mut arrivals = lock(&self.arrivals);
-        arrivals.retain(|(_, at)| at.0.abs_diff(now.0) < SPAN_DURATION_MS);
-        if arrivals.iter().filter(|(one, _)| *one == link).count() >= REPORTS_PER_SPAN_MAX {
+        arrivals.retain(|one| one.received.0.abs_diff(report.received.0) < SPAN_DURATION_MS);
+        if arrivals.iter().any(|one| one.id == report.id) {
+            return Ok(());
+        }
+        if arrivals.iter().filter(|one| one.link == report.link).count() >= REPORTS_PER_SPAN_MAX {
             return Err(Problem::busy(text!(
                 "本链接的报告过于频繁，请稍后重试；有险情请立即打电话",
                 "this link has sent too many reports; try again later, and telephone a danger now"
             )));
         }
-        arrivals.push((link, now));
+        arrivals.push(report);
         Ok(())
+    }
+
+    fn note_unwritten(&self, report: ReportTimes) {
+        let mut unwritten = lock(&self.unwritten);
+        unwritten.retain(|_, one| report.received.since(one.received) < UNWRITTEN_AGE_MAX_MS);
+        if unwritten.get(&report.link).is_none_or(|last| last.made < report.made) {
+            unwritten.insert(report.link, report);
+        }
     }
 
     fn report_change(
@@ -143,7 +157,7 @@ impl Patrols {
         let event = ReportEvent::Made { finding: words.finding.clone() };
         let mut change = self.report_change(id, unit, event);
         (change.header.listed, change.texts) = (Some(words.finding.made), words.texts());
-        self.records.write(change).await?;
+        self.records.write(change).await.inspect_err(|_| self.note_unwritten(words.times(id)))?;
         let counter = match words.finding.danger {
             DykeDanger::None => &self.counters.all_clears,
             _ => &self.counters.dangers,
@@ -210,7 +224,7 @@ pub(crate) async fn put_words(
     match patrols.records.get::<ReportRecord>(id).await.map(|known| known.words()) {
         Ok(Some(known)) => words = known,
         Ok(None) | Err(_) => {
-            patrols.count_arrival(unit.id, words.received)?;
+            patrols.count_arrival(words.times(id))?;
             written = patrols.write_words(id, &unit, &words).await;
         }
     }

@@ -65,6 +65,8 @@ pub(crate) enum PatrolState {
 pub(crate) struct PatrolLink {
     id: String,
     name: String,
+    /// If not, nobody can report through it.
+    is_open: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -120,6 +122,7 @@ fn rounds(
     timetable: Timetable,
     reports: &[ReportTimes],
     now: WallMs,
+    is_cut: bool,
 ) -> Vec<PatrolRound> {
     let round = |number| {
         let (span, (state, report)) =
@@ -130,11 +133,7 @@ fn rounds(
             LeaderCall::Ringing if is_over => LeaderCall::Unknown,
             _ => *call,
         });
-        let state = match state {
-            // Its report was held up between two sites.
-            PatrolRoundState::Walked if call.is_some() => PatrolRoundState::Late,
-            _ => state,
-        };
+        let state = state.shown(call.is_some(), is_cut);
         let report = report.map(|id| id.to_string());
         PatrolRound { number, from_ms: span.start.0, until_ms: span.end.0, state, report, call }
     };
@@ -142,6 +141,17 @@ fn rounds(
 }
 
 impl Patrols {
+    /// Whether a site that takes reports of these links is out of reach.
+    pub(crate) async fn is_cut_from(&self, links: &[RecordId]) -> bool {
+        for link in links {
+            let Ok(Some(unit)) = self.unit(*link).await else { continue };
+            if unit.served_by != self.sites.own && !self.sites.reaches(&unit.served_by) {
+                return true;
+            }
+        }
+        false
+    }
+
     async fn shown(
         &self,
         id: RecordId,
@@ -155,8 +165,10 @@ impl Patrols {
         let mut links = Vec::new();
         for link in &terms.links {
             let name = self.unit(*link).await?.map(|unit| unit.name).unwrap_or_default();
-            links.push(PatrolLink { id: link.to_string(), name });
+            let is_open = self.open_unit(*link).await?.is_some();
+            links.push(PatrolLink { id: link.to_string(), name, is_open });
         }
+        let is_cut = self.is_cut_from(&terms.links).await;
         let state = match record.ended {
             Some(_) => PatrolState::Ended,
             None if now < timetable.from => PatrolState::Planned,
@@ -176,7 +188,7 @@ impl Patrols {
             state,
             set: signed(set),
             ended: record.ended.as_ref().map(signed),
-            rounds: rounds(record, timetable, &of_team(reports, &terms.links), now),
+            rounds: rounds(record, timetable, &of_team(reports, &terms.links), now, is_cut),
         })
     }
 

@@ -6,9 +6,12 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use weir_dispatch::alarm::Alarm;
 use weir_http::input::{known_site, parse};
 use weir_http::problem::Problem;
 use weir_http::ranges::in_ranges;
+use weir_http::signed_by::SignedBy;
+use weir_model::directory::Level;
 use weir_model::id::{RecordId, SiteId, WallMs};
 
 use super::ReadableSites;
@@ -52,6 +55,9 @@ pub(crate) struct PatrolReport {
     pub(crate) danger: DykeDanger,
     pub(crate) remark: String,
     pub(crate) alarm: Option<String>,
+    level: Option<Level>,
+    /// Who has acknowledged its alarm.
+    acknowledged: Option<SignedBy>,
     /// The paths of the photographs that have come.
     pub(crate) photos: Vec<String>,
     pub(crate) photos_awaited: usize,
@@ -78,6 +84,21 @@ pub(crate) struct PatrolReportQuery {
 }
 
 impl PatrolReport {
+    async fn read(
+        patrols: &Patrols,
+        id: RecordId,
+        record: &ReportRecord,
+        words: ReportWords,
+    ) -> Result<Self, Problem> {
+        let seen = match words.finding.alarm {
+            Some(alarm) => patrols.records.get::<Alarm>(alarm).await?.acknowledged,
+            None => None,
+        };
+        let acknowledged =
+            seen.map(|(at, who)| SignedBy::new(&patrols.directory(), at, Some(&who)));
+        Ok(Self { acknowledged, ..Self::new(id, record, words) })
+    }
+
     fn new(id: RecordId, record: &ReportRecord, words: ReportWords) -> Self {
         let is_late = words.is_late();
         let ReportWords { finding, received, unit, reporter, section, chainage, remark } = words;
@@ -104,6 +125,8 @@ impl PatrolReport {
             danger: finding.danger,
             remark,
             alarm: finding.alarm.map(|id| id.to_string()),
+            level: finding.danger.level(),
+            acknowledged: None,
             photos_awaited: usize::from(finding.photos).saturating_sub(photos.len()),
             photos,
             is_voice_awaited: finding.has_voice && voice.is_none(),
@@ -132,7 +155,9 @@ pub(crate) async fn list(
                 && site.as_ref().is_none_or(|site| *site == finding.site)
                 && !(query.dangers && finding.danger == DykeDanger::None)
         });
-        reports.extend(words.map(|words| PatrolReport::new(id, &record, words)));
+        if let Some(words) = words {
+            reports.push(PatrolReport::read(&patrols, id, &record, words).await?);
+        }
     }
     Ok(Json(PatrolReports { reports }))
 }
@@ -155,7 +180,7 @@ pub(crate) async fn show(
     headers: HeaderMap,
 ) -> Result<Json<PatrolReport>, Problem> {
     let (id, record, words) = find(&patrols, &id, &headers).await?;
-    Ok(Json(PatrolReport::new(id, &record, words)))
+    PatrolReport::read(&patrols, id, &record, words).await.map(Json)
 }
 
 async fn file(

@@ -69,6 +69,8 @@ pub(crate) enum PatrolEvent {
     Ended,
     /// Its last round is judged.
     Closed,
+    /// It was closed by a clock that has since been set back.
+    Resumed,
 }
 
 #[derive(Debug, Default)]
@@ -78,7 +80,8 @@ pub(crate) struct PatrolRecord {
     pub(crate) missed: BTreeMap<u64, LeaderCall>,
     /// The last missed round after which the team was heard from.
     pub(crate) heard: u64,
-    is_closed: bool,
+    closings: u64,
+    resumptions: u64,
 }
 
 impl RecordState for PatrolRecord {
@@ -92,12 +95,13 @@ impl RecordState for PatrolRecord {
             PatrolEvent::Rung { round, call } => self.note_call(round, call),
             PatrolEvent::Heard { round, .. } => self.heard = self.heard.max(round),
             PatrolEvent::Ended => keep_first(&mut self.ended, entry),
-            PatrolEvent::Closed => self.is_closed = true,
+            PatrolEvent::Closed => self.closings += 1,
+            PatrolEvent::Resumed => self.resumptions += 1,
         }
     }
 
     fn is_open(&self) -> bool {
-        self.set.is_some() && self.ended.is_none() && !self.is_closed
+        self.set.is_some() && self.ended.is_none() && self.closings <= self.resumptions
     }
 
     fn level(_: &PatrolEvent) -> u8 {
@@ -120,9 +124,10 @@ impl PatrolRecord {
         self.set.as_ref().map_or("", |entry| texts(entry)[0])
     }
 
-    /// The number of the last round that was raised as missed, or 0.
-    pub(crate) fn last_missed(&self) -> u64 {
-        self.missed.last_key_value().map_or(0, |(round, _)| *round)
+    /// The number of the last round up to `judged` that was raised as missed, or 0. A later one was
+    /// raised by a clock that was ahead.
+    pub(crate) fn last_missed(&self, judged: u64) -> u64 {
+        self.missed.range(..=judged).next_back().map_or(0, |(round, _)| *round)
     }
 }
 
@@ -170,5 +175,9 @@ fn sentence(
         PatrolEvent::Closed => {
             message(format!("{section} 的巡查到期"), format!("the patrol of {section} is over"))
         }
+        PatrolEvent::Resumed => message(
+            format!("时钟已回拨，{section} 的巡查继续"),
+            format!("the clock was set back, and the patrol of {section} goes on"),
+        ),
     }
 }

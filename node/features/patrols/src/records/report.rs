@@ -15,7 +15,7 @@ use weir_model::record::{RecordEntry, RecordState};
 
 use super::keep_first;
 use crate::rules::danger::DykeDanger;
-use crate::rules::rounds::{DELIVERY_DELAY_MS, MINUTE_DURATION_MS};
+use crate::rules::rounds::{DELIVERY_DELAY_MS, MINUTE_DURATION_MS, ReportTimes};
 
 pub(super) const REPORT: Declaration<ReportRecord> = Declaration {
     lists_open: false,
@@ -130,6 +130,11 @@ impl ReportWords {
     pub(crate) fn texts(&self) -> Vec<String> {
         let all = [&self.unit, &self.reporter, &self.section, &self.chainage, &self.remark];
         all.map(String::clone).into()
+    }
+
+    pub(crate) fn times(&self, id: RecordId) -> ReportTimes {
+        let Finding { link, made, .. } = self.finding;
+        ReportTimes { id, link, made, received: self.received }
     }
 
     pub(crate) fn is_late(&self) -> bool {

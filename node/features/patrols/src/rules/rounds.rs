@@ -34,6 +34,21 @@ pub(crate) enum PatrolRoundState {
     /// Its report was made in time, and came after the round was judged.
     Late,
     Missed,
+    /// The site that takes the team's reports is out of reach.
+    Unknown,
+}
+
+impl PatrolRoundState {
+    /// As a node shows it. `was_rung`: the patrol's own site has found the round missed. `is_cut`:
+    /// the team's reports cannot come here now.
+    pub(crate) fn shown(self, was_rung: bool, is_cut: bool) -> Self {
+        match self {
+            // Its report was held up between two sites.
+            Self::Walked if was_rung => Self::Late,
+            Self::Due | Self::Missed if is_cut && !was_rung => Self::Unknown,
+            _ => self,
+        }
+    }
 }
 
 impl Timetable {

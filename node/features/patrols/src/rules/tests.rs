@@ -97,3 +97,10 @@ proptest! {
         prop_assert_eq!(raised, (1..=4).filter(is_silent).collect::<Vec<_>>());
     }
 }
+
+#[test]
+fn a_team_behind_a_cut_link_is_not_said_to_have_missed_its_round() {
+    use super::rounds::PatrolRoundState::{Due, Missed, Unknown, Walked};
+    assert_eq!([Due, Missed, Walked].map(|one| one.shown(false, true)), [Unknown, Unknown, Walked]);
+    assert_eq!([Missed.shown(true, true), Missed.shown(false, false)], [Missed, Missed]);
+}

@@ -40,8 +40,12 @@ fn a_danger_raises_one_alarm_however_late_and_often_it_comes() {
     let dangers = bench.read(&format!("{PATH}?dangers=true"))["reports"].take();
     assert_eq!((&dangers[0]["is_late"], &dangers[1]), (&json!(true), &Value::Null));
 
+    assert_eq!((&dangers[0]["level"], &dangers[0]["acknowledged"]), (&json!("red"), &Value::Null));
+
     bench.acknowledge(*id);
     bench.rig.until("it is over", || bench.alarms("dyke_danger").is_empty());
+    let seen = bench.read(&format!("{PATH}?dangers=true"));
+    assert_eq!(seen["reports"][0]["acknowledged"]["who"], "dispatcher");
     assert_eq!(mobile.report(1, &words).0, 200);
     assert!(bench.alarms("dyke_danger").is_empty());
 }

@@ -1,9 +1,11 @@
 //! Patrols, and what the site does about a round without a report.
 
 use serde_json::{Value, json};
+use weir_core::records::RecordChange;
 
 use super::{Bench, Mobile, minutes_ago};
 use crate::api::patrols::PATH;
+use crate::records::patrol::{PatrolEvent, PatrolRecord};
 
 fn hourly(mobile: &Mobile<'_>) -> Value {
     json!({
@@ -90,4 +92,45 @@ fn a_patrol_that_could_not_be_kept_is_refused_and_an_ended_one_owes_nothing() {
     bench.rig.until("the alarm is over", || !bench.rig.has_alarm("patrol_missed"));
     bench.pass(180);
     assert_eq!(of_rounds(&bench, "state"), json!(["missed"]));
+}
+
+#[test]
+fn a_patrol_is_watched_again_when_a_clock_that_was_ahead_is_put_right() {
+    let bench = Bench::start();
+    let patrol = bench.rig.person("hq.officer").post(PATH, hourly(&bench.mobile("HQ"))).unwrap();
+    let id = patrol["id"].as_str().unwrap().parse().unwrap();
+    for event in [PatrolEvent::Missed { round: 9 }, PatrolEvent::Closed] {
+        let change = RecordChange::<PatrolRecord>::new(id, event);
+        bench.rig.block_on(bench.rig.core.records.write(change)).unwrap();
+    }
+    bench.pass(63);
+    bench.rig.until("the leader is rung", || of_rounds(&bench, "call")[0] == "confirmed");
+    assert!(bench.rig.has_alarm("patrol_missed"));
+}
+
+#[test]
+fn a_missed_round_says_when_its_leader_has_left_and_its_team_has_no_link() {
+    let bench = Bench::start();
+    let request = json!({
+        "site": "HQ", "person": "leader", "way": "wifi", "origin": "https://hq.example",
+    });
+    let (link, request) = ("07".repeat(16), serde_json::from_value(request).unwrap());
+    bench.rig.block_on(bench.patrols.issue(link.parse().unwrap(), &request, None, None)).unwrap();
+    let mobile = Mobile { rig: &bench.rig, link, token: String::new() };
+    bench.rig.person("hq.officer").post(PATH, hourly(&mobile)).unwrap();
+    bench.rig.apply(&super::ENTRIES.replace("leader", "another"));
+    bench.pass(63);
+    bench.rig.until("a round is missed", || bench.rig.has_alarm("patrol_missed"));
+    let said = bench.alarms("patrol_missed").remove(0).1.raised.unwrap().text.en;
+    assert!(said.contains("was not rung") && said.contains("None of the team's links"), "{said}");
+}
+
+#[test]
+fn a_patrol_says_that_its_link_has_ended() {
+    let bench = Bench::start();
+    bench.rig.person("hq.officer").post(PATH, hourly(&bench.mobile("HQ"))).unwrap();
+    let is_open = || bench.read(PATH)["patrols"][0]["links"][0]["is_open"].take();
+    assert_eq!(is_open(), true);
+    bench.pass(12 * 60 + 1);
+    assert_eq!(is_open(), false);
 }
