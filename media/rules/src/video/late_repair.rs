@@ -32,12 +32,14 @@ pub(super) struct LateRepair {
     clean_from_ms: u64,
     reported_ms: Option<u64>,
     lost: u32,
+    /// The loss that ended a clean time may have hit the block that was still being filled.
+    owed: u32,
 }
 
 impl LateRepair {
     pub(super) fn new(now_ms: u64) -> Self {
         let clean_from_ms = now_ms + FIRST_CLEAN_DURATION_MS;
-        Self { kept: VecDeque::new(), clean_from_ms, reported_ms: None, lost: 0 }
+        Self { kept: VecDeque::new(), clean_from_ms, reported_ms: None, lost: 0, owed: 0 }
     }
 
     pub(super) fn is_clean(&self, now_ms: u64) -> bool {
@@ -51,6 +53,11 @@ impl LateRepair {
             self.kept.pop_front();
         }
         self.kept.push_back(block);
+    }
+
+    /// Repair symbols beyond the usual ones for the block that is closed now.
+    pub(super) fn take_owed(&mut self) -> u32 {
+        std::mem::take(&mut self.owed)
     }
 
     pub(super) fn clear(&mut self) {
@@ -69,6 +76,9 @@ impl LateRepair {
         let newly_lost = lost.saturating_sub(std::mem::replace(&mut self.lost, lost));
         if newly_lost == 0 {
             return Vec::new();
+        }
+        if !self.kept.is_empty() {
+            self.owed = self.owed.saturating_add(newly_lost);
         }
         self.clean_from_ms = now_ms + CLEAN_DURATION_MS;
         let due = self.kept.iter_mut().filter_map(|block| {

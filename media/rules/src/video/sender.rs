@@ -338,6 +338,7 @@ impl Sender {
             self.late.keep(block);
         } else {
             let count = u32::try_from(self.repairs(u64::from(own))).unwrap_or(1);
+            let count = count + self.late.take_owed().min(u32::from(own));
             self.repair(&block, count, now_ms, self.config.block_ms / 2);
         }
         self.counters.blocks += 1;
