@@ -4,8 +4,6 @@
 
 use core::time::Duration;
 
-use super::libopus::COMPLEXITY;
-
 const COMPLEXITY_MAX: u8 = 8;
 /// Measurements between two steps down, so that the last step shows first.
 const SETTLE_MEASUREMENTS_MIN: u32 = 50;
@@ -26,10 +24,11 @@ pub struct EncodingEffort {
 }
 
 impl EncodingEffort {
-    /// `share`: thousandths of one core that encoding may take in all.
+    /// `share`: thousandths of one core that encoding may take in all. It begins with the most
+    /// work, because with less Opus loses a steady tone for a moment in a call's first second.
     pub fn new(share: u64) -> Self {
         let share = share.max(1);
-        Self { share, ns_per_piece: 0, complexity: COMPLEXITY, since: 0, calm: 0 }
+        Self { share, ns_per_piece: 0, complexity: COMPLEXITY_MAX, since: 0, calm: 0 }
     }
 
     pub fn complexity(&self) -> u8 {

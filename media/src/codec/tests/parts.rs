@@ -86,7 +86,7 @@ fn work_falls_when_it_is_too_much_and_rises_slowly() {
     for _ in 0..60 {
         effort.measured(3, Duration::from_micros(1_200), 50);
     }
-    assert_eq!(effort.complexity(), 4);
+    assert_eq!(effort.complexity(), 7);
     for _ in 0..2_000 {
         effort.measured(3, Duration::from_micros(1_200), 50);
     }

@@ -199,3 +199,33 @@ fn a_listener_whose_delay_changes_hears_no_hole() {
         }
     }
 }
+
+/// The longest time after its beginning in which a tone has less than a third of its level.
+fn longest_dip_ms(hz: f64, complexity: u8, road: Road) -> usize {
+    let mut audio_link = AudioLink::new(SATELLITE, road, &[(PCMA, PCMA)]);
+    audio_link.encoders[0].set_complexity(complexity);
+    for n in 0..125 {
+        audio_link.speak(0, &packet(n, |at| tone(hz, at) / 5 * 2));
+        audio_link.pass();
+    }
+    let is_heard = |window: &[i16]| {
+        let loud = window.iter().map(|sample| sample.unsigned_abs()).map(u64::from);
+        loud.map(|sample| sample * sample).sum::<u64>() / 160 * share_of(hz, window) / 1_000
+            > 3_200 * 3_200 / 2 / 9
+    };
+    let sound = audio_link.sound(0);
+    let windows = sound.chunks_exact(160).map(is_heard).skip_while(|is_heard| !is_heard);
+    let windows: Vec<bool> = windows.collect();
+    assert!(windows.len() > 75, "{hz} Hz is heard late");
+    20 * windows.split(|is_heard| *is_heard).map(<[bool]>::len).max().unwrap_or(0)
+}
+
+/// A siren that is paged live is such a tone.
+#[test]
+fn the_first_call_of_a_node_carries_a_steady_tone_from_its_beginning() {
+    let road = Road { loss_ppm: 20_000, bursts_ppm: 0, copies: Copies::UntilCalm, ..GEO };
+    let complexity = EncodingEffort::new(300).complexity();
+    let tones = [340.0, 470.0, 730.0, 900.0, 1_000.0, 1_130.0, 1_550.0, 1_700.0, 1_920.0];
+    let dips_ms = tones.map(|hz| longest_dip_ms(hz, complexity, road));
+    assert!(dips_ms.iter().all(|ms| *ms <= 20), "{dips_ms:?}");
+}
