@@ -12,20 +12,38 @@ import { DISH, TONES } from './video-meeting-sites.mjs';
 import { ORIGIN, PERSON, until } from './video-sources.mjs';
 
 const TALK_S = 20;
+/** The beginning of a call, and time enough for the stored page. */
+export const FIRST_S = 6;
 const GAP_MAX_MS = 60;
-/** A new call learns the link's loss first, with or without a meeting. */
-const SETTLE_MS = 4_000;
+/** The answer and the first words each cross the dish, and the listener's buffer fills. */
+const FIRST_WORDS_MAX_MS = 2_500;
 /** A lost packet is sent again after a round trip and its time-out, with or without a meeting. */
 const LATER_MAX_MS = 1_500;
 const STILLS_KBPS = 64;
 const SOUND_ALONE_KBPS = 36;
 
-/** The longest time without the tone, by a telephone's own ledger. */
-function longestGapMs(listener, { hz }, sinceMs) {
-  const looks = listener.ledger('tones', sinceMs).filter((one) => one.t_ms < sinceMs + TALK_S * 1e3);
+/** The longest time without the tone in so many seconds from its first sound since then. */
+function longestGapMs(listener, { hz }, sinceMs, seconds) {
+  const all = listener.ledger('tones', sinceMs);
+  const firstMs = all.find((one) => one.hz.includes(hz))?.t_ms;
+  const answeredMs = listener.ledger('answered', sinceMs)[0]?.t_ms;
+  const mayTakeMs = answeredMs ? answeredMs + FIRST_WORDS_MAX_MS : sinceMs + 400;
+  must(firstMs <= mayTakeMs, `${listener.name} hears ${hz} Hz ${firstMs - mayTakeMs} ms too late`);
+  const looks = all.filter((one) => one.t_ms < firstMs + seconds * 1_000);
   const holes = looks.flatMap((one) => one.holes).filter((one) => one.hz === hz);
-  const deafMs = 200 * (TALK_S * 5 - 1 - looks.filter((one) => one.hz.includes(hz)).length);
+  const deafMs = 200 * (seconds * 5 - 1 - looks.filter((one) => one.hz.includes(hz)).length);
   return Math.max(deafMs, ...holes.map(({ ms }) => ms), 0);
+}
+
+const bothGapsMs = ([one, other], ...span) => (
+  [longestGapMs(one, other, ...span), longestGapMs(other, one, ...span)]
+);
+
+/** The meeting's two telephones have heard each other for so many seconds since then. */
+export async function hasNoGap({ leaderDesk, damDesk }, sinceMs, seconds) {
+  const gaps = bothGapsMs([leaderDesk, damDesk], sinceMs, seconds);
+  must(Math.max(...gaps) <= GAP_MAX_MS, `${gaps} ms`);
+  return `(${gaps} ms)`;
 }
 
 /** What a loudspeaker played in its first call since then, in pieces of 20 ms. */
@@ -41,11 +59,12 @@ function played(site, number, sinceMs) {
   return { afterMs: first.t_ms - sinceMs, pieces };
 }
 
-function livePage(site, sinceMs) {
+function livePage(site, sinceMs, seconds) {
   const { afterMs, pieces } = played(site, '7411', sinceMs);
   const marks = pieces.map((one) => Number(level(one, 8_000, TONES.pager) > AUDIBLE_LEVEL)).join('');
-  const spoken = marks.slice(marks.indexOf('1'.repeat(25), SETTLE_MS / 20)).replace(/0+$/, '');
-  must(spoken.length * 20 > TALK_S * 800, `the live page lasted ${spoken.length * 20} ms`);
+  // A stroke of the chime before it marks no more than two pieces.
+  const spoken = marks.slice(marks.indexOf('111')).replace(/0+$/, '');
+  must(spoken.length * 20 > seconds * 800, `the live page lasted ${spoken.length * 20} ms`);
   const gapMs = 20 * Math.max(...spoken.split('1').map(({ length }) => length));
   return { liveAfterMs: afterMs, liveGapMs: gapMs };
 }
@@ -57,7 +76,7 @@ function storedPage(site, sinceMs) {
 }
 
 /** Over the dish and all at once: a call, a page spoken live, and a page of a stored sound. */
-export async function callAndPage(sites) {
+export async function callAndPage(sites, seconds) {
   const { hq, r5, called } = sites;
   const beganMs = Date.now();
   const caller = sites.telephone(hq, '1104', TONES.caller, [{ to: '7102' }]);
@@ -66,13 +85,11 @@ export async function callAndPage(sites) {
     const page = ['page', '7402', '--audio', 'warning', '--mode', 'real', '--as', PERSON.person];
     hq.start('page', hq.weir, [...page, '-s', 'data/weir.sock']);
     await Promise.all([hears(caller, [called]), hears(called, [caller])]);
-    await sleep(SETTLE_MS);
-    const talkMs = Date.now();
-    await sleep(TALK_S * 1_000 + 500);
-    const gaps = [longestGapMs(caller, called, talkMs), longestGapMs(called, caller, talkMs)];
+    await sleep(seconds * 1_000 + 500);
+    const gaps = bothGapsMs([caller, called], beganMs, seconds);
     const callAfterMs = caller.ledger('answered', beganMs)[0].t_ms - beganMs;
     const call = { callAfterMs, callGapMs: Math.max(...gaps) };
-    return { ...call, ...livePage(r5, beganMs), ...storedPage(r5, beganMs) };
+    return { ...call, ...livePage(r5, beganMs, seconds), ...storedPage(r5, beganMs) };
   } finally {
     for (const { process } of [caller, pager]) process.kill('SIGUSR1');
     await sleep(3_000);
@@ -82,26 +99,22 @@ export async function callAndPage(sites) {
 
 /** `alone` is what `callAndPage` found before there was a meeting. */
 export async function leavesCallsAlone({ sites, host, officer }, alone) {
-  const { leaderDesk, damDesk } = sites;
   let sinceMs;
   await judge('meeting: a call and two pages on the satellite link are unharmed', async () => {
     await seeEachOther([host, officer]);
     sinceMs = Date.now();
-    const beside = await callAndPage(sites);
+    const beside = await callAndPage(sites, TALK_S);
     const figures = `(alone ${JSON.stringify(alone)}, beside it ${JSON.stringify(beside)})`;
     const isLate = (key) => beside[key] > alone[key] + LATER_MAX_MS;
     must(!['callAfterMs', 'liveAfterMs', 'storedAfterMs'].some(isLate), `late ${figures}`);
-    must(Math.max(beside.callGapMs, beside.liveGapMs) <= GAP_MAX_MS, `a gap ${figures}`);
+    const gaps = [alone, beside].flatMap(({ callGapMs, liveGapMs }) => [callGapMs, liveGapMs]);
+    must(Math.max(...gaps) <= GAP_MAX_MS, `a gap ${figures}`);
     must(alone.storedMs > 1_000 && beside.storedMs > 0.95 * alone.storedMs, `short ${figures}`);
     return figures;
   });
-  await judge(`meeting: meanwhile its own sound had no gap over ${GAP_MAX_MS} ms`, async () => {
-    const gaps = [[leaderDesk, damDesk], [damDesk, leaderDesk]].map(
-      ([listener, speaker]) => longestGapMs(listener, speaker, sinceMs),
-    );
-    must(Math.max(...gaps) <= GAP_MAX_MS, `${gaps} ms`);
-    return `(${gaps} ms)`;
-  });
+  await judge(`meeting: meanwhile its own sound had no gap over ${GAP_MAX_MS} ms`, () => (
+    hasNoGap(sites, sinceMs, TALK_S)
+  ));
 }
 
 export async function givesWay({ sites, host, officer }) {

@@ -150,7 +150,6 @@ ${tables}`);
 }
 
 export class Sites {
-  /** Without the dish at first, as in a workshop. */
   async open(stage) {
     const all = PLACES.map((place) => new Site(stage, place));
     [this.hq, this.r3, this.r5] = all;
@@ -159,13 +158,12 @@ export class Sites {
     const line = ['-n', '-20', process.env.NIGHT, 'emulate'];
     this.emulator = spawn('nice', line, { stdio: ['pipe', 'pipe', 'inherit'] });
     this.answers = createInterface(this.emulator.stdout)[Symbol.asyncIterator]();
-    const places = all.map(({ netns, place: { node, address } }) => (
-      { name: node, netns, address, up: GROUND, down: GROUND }
+    const places = all.map(({ netns, place: { node, address, way } }) => (
+      { name: node, netns, address, up: way, down: way }
     ));
     await this.emulate({ places, seed: 1 });
     await this.found();
     await this.plugIn();
-    await this.setDish(DISH);
   }
 
   async found() {

@@ -1,12 +1,14 @@
 // The part of `make accept-video` in which browsers, telephones and a radio meet at three sites, one
 // of them behind a satellite. It is judged by what the browsers decode and the devices write down.
 import { execFileSync } from 'node:child_process';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { api, issue, must } from './video-field-mobile.mjs';
 import { judge, PATIENCE_S } from './video-judge.mjs';
-import { callAndPage, givesWay, leavesCallsAlone, outlastsCut } from './video-meeting-dish.mjs';
+import {
+  callAndPage, FIRST_S, givesWay, hasNoGap, leavesCallsAlone, outlastsCut,
+} from './video-meeting-dish.mjs';
 import {
   AUDIBLE_LEVEL, hearEachOther, hears, level, MOBILE, SCREEN_COLOUR, Seat, seeEachOther,
 } from './video-meeting-seat.mjs';
@@ -18,6 +20,8 @@ const AS_HOST = ['--as', PERSON.person];
 /** The pitch of the radio's voice, which glides by 7 %. */
 const RADIO_HZ = 120 * 1.11 ** RADIO.voice;
 const COUNTED_S = 10;
+/** The radio's voice may touch another's tone for a moment. */
+const RECORDED_PIECES_MIN = 8;
 /** G.711 with its headers, and what nodes tell each other. */
 const BESIDE_PICTURES_KBIT_S = 120;
 
@@ -36,11 +40,16 @@ async function planOpens({ hq, leaderDesk, damDesk }) {
 
 async function gather(cast) {
   const { sites: { hq, r3, r5, leaderDesk, damDesk }, id, url } = cast;
+  const hasBegun = sleep(FIRST_S * 1_000 + 500);
   const host = await Seat.open(hq, 'host', { colour: [200, 40, 40] });
   const leader = await Seat.open(hq, 'leader', { colour: [40, 150, 40], screen: MOBILE });
   const expert = await Seat.open(r3, 'expert', { colour: [40, 40, 200], isLayered: true });
   const officer = await Seat.open(r5, 'officer', { colour: [200, 200, 40], isLayered: true });
   await host.joinAtConsole(PERSON.person, id);
+  await hasBegun;
+  await judge('meeting: its sound crosses the satellite without a gap from the start', () => (
+    hasNoGap(cast.sites, cast.openedMs, FIRST_S)
+  ));
   await judge('meeting: a guest in the lobby sees and hears nothing', async () => {
     await leader.knock(url);
     await host.speak(true);
@@ -138,7 +147,8 @@ async function crossesOnce({ sites, host, leader, expert }) {
   await drawSpecks(40);
   const figures = `(${sent} kbit/s sent, ${carried} on the link)`;
   must(sent > 2 * BESIDE_PICTURES_KBIT_S, `too little to tell ${figures}`);
-  must(carried - BESIDE_PICTURES_KBIT_S < 1.4 * sent, figures);
+  // Headers take a tenth, and a link that loses nothing carries no repair.
+  must(carried - BESIDE_PICTURES_KBIT_S < 1.1 * sent, figures);
   return figures;
 }
 
@@ -235,7 +245,24 @@ async function linksClose({ sites: { hq, leaderDesk, damDesk }, id, url, host, e
   });
 }
 
-async function isOnRecord({ sites: { hq, damDesk }, id, host, leader, expert, officer }) {
+/** The sound that a site holds of a conversation: 100 ms of each quarter of a second. */
+async function recordedAt(site, conversation) {
+  const path = `call-recordings/${conversation}`;
+  await until(`${site.place.id} has saved its sound`, PATIENCE_S, async () => {
+    const own = (await api(site, path)).parts.filter((one) => one.site === site.place.id);
+    return own.length > 0 && own.every(({ state }) => state === 'saved');
+  });
+  writeFileSync(`${site.folder}/meeting.tar`, await api(site, `${path}/export`));
+  execFileSync('tar', ['--extract', '--file', 'meeting.tar', 'recording.wav'], { cwd: site.folder });
+  const bytes = site.ffmpeg('-i recording.wav -ac 1 -ar 8000 -f f32le -');
+  const samples = new Float32Array(Uint8Array.from(bytes).buffer);
+  return Array.from({ length: samples.length / 2_000 - 1 }, (_, nth) => (
+    samples.subarray(nth * 2_000, nth * 2_000 + 800)
+  ));
+}
+
+async function isOnRecord({ sites, id, host, leader, expert, officer }) {
+  const { hq, r3, r5, damDesk } = sites;
   const { footage, conversation } = await api(hq, `meetings/${id}`);
   for (const seat of [host, expert, officer]) {
     const { site } = seat;
@@ -249,25 +276,19 @@ async function isOnRecord({ sites: { hq, damDesk }, id, host, leader, expert, of
     const found = await Promise.all(own.map((one) => shows(one).catch(String)));
     must(found.includes(true), `no footage shows ${seat.name}: ${found}`);
   }
-  await until('the recording', PATIENCE_S, () => (
-    hq.ask(['recording', 'export', conversation, 'meeting.tar', ...AS_HOST])
-  ));
-  execFileSync('tar', ['--extract', '--file', 'meeting.tar', '--one-top-level'], { cwd: hq.folder });
-  const files = readdirSync(`${hq.folder}/meeting`, { recursive: true });
-  const wav = files.find((name) => name.endsWith('.wav'));
-  const bytes = hq.ffmpeg(`-i meeting/${wav} -ac 1 -ar 8000 -f f32le -`);
-  const samples = new Float32Array(Uint8Array.from(bytes).buffer);
-  const pieces = Array.from({ length: samples.length / 2_000 - 1 }, (_, nth) => (
-    samples.subarray(nth * 2_000, nth * 2_000 + 800)
-  ));
-  for (const { name, hz } of [host, leader, expert, officer, damDesk]) {
-    must(pieces.some((one) => level(one, 8_000, hz) > AUDIBLE_LEVEL), `${name} is not recorded`);
+  // Each site records its own people. To fetch them over the satellite would take minutes.
+  for (const [site, voices] of [[hq, [host, leader]], [r3, [expert]], [r5, [officer, damDesk]]]) {
+    const pieces = await recordedAt(site, conversation);
+    for (const { name, hz } of voices) {
+      const heard = pieces.filter((one) => level(one, 8_000, hz) > AUDIBLE_LEVEL);
+      must(heard.length >= RECORDED_PIECES_MIN, `${name} is recorded in ${heard.length} pieces`);
+    }
   }
 }
 
 async function play(sites) {
-  const cast = { sites };
-  const alone = await callAndPage(sites);
+  const alone = await callAndPage(sites, FIRST_S);
+  const cast = { sites, openedMs: Date.now() };
   await judge('meeting: a plan opens it, rings the roster and texts a link', async () => {
     Object.assign(cast, await planOpens(sites));
   });
