@@ -67,6 +67,8 @@ pub(super) struct ConsoleLeg {
     /// Sound comes before the answer.
     pub(super) early: bool,
     pub(super) why: Option<ConsoleTexts>,
+    /// Why the last transfer has left the call here.
+    pub(super) transfer_failure: Option<ConsoleTexts>,
     end: AudioEndpoint,
     /// The bridge's offer of a call that rings here.
     remote_offer: Option<Box<Session>>,
@@ -106,6 +108,7 @@ impl ConsoleLeg {
             is_held_by_remote: false,
             early: false,
             why: None,
+            transfer_failure: None,
             end: AudioEndpoint::new(session, at, PATH),
             remote_offer: None,
             offered: None,
@@ -204,7 +207,11 @@ impl ConsoleLeg {
                 let why = match String::from_utf8_lossy(&body).parse::<u16>() {
                     Ok(200) => ConsoleTexts::transferred(),
                     Ok(MERGED_STATUS) => ConsoleTexts::merged(),
-                    _ => return,
+                    status => {
+                        let failed = status.ok().filter(|code| *code >= 300);
+                        self.transfer_failure = failed.map(ConsoleTexts::not_transferred);
+                        return;
+                    }
                 };
                 self.notify(RemoteLegEvent::Ended { why: CloseReason::HungUp });
                 self.end(why);

@@ -152,7 +152,7 @@ impl ConsoleCall {
             state: self.shown,
             early: self.leg.early,
             held_there: self.leg.is_held_by_remote,
-            why: self.leg.why.clone(),
+            why: self.leg.why.clone().or_else(|| self.leg.transfer_failure.clone()),
             emergency: self.emergency,
             is_ordered: self.is_ordered,
             since_unix_ms: self.since_unix_ms,

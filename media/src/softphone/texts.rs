@@ -36,6 +36,11 @@ impl ConsoleTexts {
         Self::new("通话已转接", "the call was transferred")
     }
 
+    pub(super) fn not_transferred(code: u16) -> Self {
+        let Self { zh, en } = Self::of_refusal(code, "");
+        Self { zh: format!("未能转接：{zh}"), en: format!("not transferred: {en}") }
+    }
+
     pub(super) fn merged() -> Self {
         Self::new("已并入会商", "it goes on in the conference")
     }

@@ -32,7 +32,7 @@ pub struct ConsoleCallView {
     pub early: bool,
     /// The other side holds.
     pub held_there: bool,
-    /// Why it ended.
+    /// Why it ended, or why its transfer has failed.
     pub why: Option<ConsoleTexts>,
     pub emergency: bool,
     /// A plan or a conference has made it, and may ask for a key.

@@ -61,6 +61,19 @@ fn a_hold_that_was_not_agreed_to_is_asked_for_again_and_then_let_be() {
 }
 
 #[test]
+fn a_transfer_that_fails_says_why_until_the_next_one_begins() {
+    let mut leg = talking();
+    let mut said_after = |code: &str| {
+        let content_type = crate::intersite::REFER_STATUS_TYPE.into();
+        leg.handle_command(0, RemoteLegCommand::Info { content_type, body: code.into() });
+        assert!(!leg.is_over());
+        leg.transfer_failure.clone().map(|why| why.zh)
+    };
+    assert_eq!(said_after("404").as_deref(), Some("未能转接：没有这个号码，请核对"));
+    assert_eq!(said_after("100"), None);
+}
+
+#[test]
 fn two_changes_at_once_are_one() {
     let mut leg = talking();
     leg.hold(0, true).unwrap();
