@@ -35,7 +35,21 @@ const FOOTAGE_USE: Declaration<FootageUse> = Declaration {
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 
 fn camera(about: &Context<'_>, camera: &CameraId) -> BilingualText {
-    about.target(&Target::Camera(camera.clone()))
+    let unlisted = unlisted(camera).filter(|_| !about.directory.cameras.contains_key(camera));
+    unlisted.unwrap_or_else(|| about.target(&Target::Camera(camera.clone())))
+}
+
+/// What a source is that the directory does not have, with enough of its id to find it.
+fn unlisted(source: &CameraId) -> Option<BilingualText> {
+    let (kind, id) = source.as_str().split_once('-')?;
+    let id = id.get(..8)?;
+    match kind {
+        "field" => {
+            Some(message(format!("单兵（链接 {id}）"), format!("the field unit of link {id}")))
+        }
+        "seat" => Some(message(format!("会商画面（{id}）"), format!("a meeting's picture ({id})"))),
+        _ => None,
+    }
 }
 
 fn cause(cause: FootageGap) -> BilingualText {
@@ -57,6 +71,13 @@ fn footage(
             )
         }
         FootageEvent::Paused { marks } => match marks.as_slice() {
+            [mark] if mark.cause == FootageGap::Off && unlisted(&mark.source).is_some() => {
+                let (of, at) = (camera(about, &mark.source), time(mark.at));
+                (
+                    format!("{}的录像于 {at} 结束", of.zh),
+                    format!("footage of {} ends at {at}", of.en),
+                )
+            }
             [mark] => {
                 let (of, why, at) = (camera(about, &mark.source), cause(mark.cause), time(mark.at));
                 (
@@ -178,4 +199,16 @@ fn footage_use(
         ),
     };
     message(zh, en)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_field_unit_and_a_seat_are_not_called_cameras() {
+        let called = |id: &str| super::unlisted(&id.parse().unwrap()).map(|name| name.zh);
+        let unit = called("field-7028a23f3eac25a0d4ad015e6f8024b4");
+        assert_eq!(unit.as_deref(), Some("单兵（链接 7028a23f）"));
+        assert_eq!(called("seat-c651d13ec79c024e").as_deref(), Some("会商画面（c651d13e）"));
+        assert_eq!([called("R5-spillway"), called("field-1")], [None, None]);
+    }
 }

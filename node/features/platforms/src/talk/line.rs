@@ -142,10 +142,10 @@ struct LoudspeakerTask {
 impl LoudspeakerTask {
     async fn run(mut self) {
         let Some(fault) = self.serve().await else { return };
-        let (name, why) = (&self.claim.camera.name, fault.text());
+        let (number, name, why) = (&self.number, &self.claim.camera.name, fault.text());
         self.note(text!(
-            "摄像机“{name}”的喊话中断：{why}",
-            "Talk-back through the camera “{name}” broke off: {why}"
+            "{number}：摄像机“{name}”的喊话中断：{why}",
+            "{number}: talk-back through the camera “{name}” broke off: {why}"
         ));
     }
 
@@ -174,8 +174,8 @@ impl LoudspeakerTask {
                     let (caller, name) = (caller.trim(), &self.claim.camera.name);
                     let number = &self.number;
                     self.note(text!(
-                        "{caller} 通过摄像机“{name}”喊话（{number}）。",
-                        "{caller} talks through the camera “{name}” ({number})."
+                        "{number}：{caller} 通过摄像机“{name}”喊话。",
+                        "{number}: {caller} talks through the camera “{name}”."
                     ));
                 }
                 SpeakerEvent::Ended => return None,
@@ -183,7 +183,8 @@ impl LoudspeakerTask {
         }
     }
 
-    /// The call's own facts have only the number. Sound does not wait for the disk.
+    /// The call's own facts have only the number. A note begins with it, or the journal takes it
+    /// for one that a person has typed. Sound does not wait for the disk.
     fn note(&self, note: Text) {
         let speakers = self.claim.speakers.clone();
         self.claim.speakers.sites.tasks.spawn(async move {
