@@ -13,7 +13,7 @@ async function load(name) {
   );
 }
 
-const { encodingFor, headlineOf, stepAfter } = await load('rules.ts');
+const { encodingFor, headlineOf, senderOf, talkWords } = await load('rules.ts');
 const { answered, isWaiting } = await load('patrol/report.ts');
 
 const SENDING = {
@@ -66,13 +66,17 @@ test('a report waits until the site has taken or refused each part of it', () =>
   assert.ok(!isWaiting(done));
 });
 
-test('a page gives way to another mobile, and not to a change of network', () => {
-  assert.equal(stepAfter([], 0, true), 'connect');
-  assert.equal(stepAfter([10_000], 60_000, true), 'connect');
-  assert.equal(stepAfter([600_000, 10_000], 600_000, true), 'connect');
-  const twice = [40_000, 10_000];
-  assert.equal(stepAfter(twice, 55_000, true), 'wait');
-  assert.equal(stepAfter(twice, 45_000, false), 'connect');
-  assert.equal(stepAfter(twice, 65_000, true), 'yield');
-  assert.equal(headlineOf({ ...SENDING, camera: 'off', isDisplaced: true }), 'displaced');
+test('a page does not take the picture of another mobile for its own', () => {
+  const senders = [[true, 7], [true, 8], [false, 8]]
+    .map(([is_sending, page]) => senderOf({ is_sending, page }, 7));
+  assert.deepEqual(senders, ['own', 'other', 'nobody']);
+  const idle = { ...SENDING, camera: 'off', isTaken: true };
+  assert.equal(headlineOf(idle), 'taken');
+  assert.equal(headlineOf({ ...idle, reach: 'offline' }), 'offline');
+  assert.equal(headlineOf({ ...idle, isDisplaced: true }), 'displaced');
+});
+
+test('a unit that nobody hears is not told to speak', () => {
+  const said = (is_heard) => talkWords('talking', { reach: 'reached', state: { is_heard } });
+  assert.deepEqual([said(true), said(false)], ['talking', 'unheard']);
 });

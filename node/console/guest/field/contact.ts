@@ -3,6 +3,7 @@
 import { repeat } from '../kit/repeat';
 import { type Access, type Answer, parsed, request } from '../kit/request';
 
+const TALK_INTERVAL_MS = 1_000;
 const BUSY_INTERVAL_MS = 2_000;
 const IDLE_INTERVAL_MS = 5_000;
 const ANSWER_TIMEOUT_MS = 6_000;
@@ -18,6 +19,8 @@ export interface UnitState {
   is_sending: boolean;
   is_watched: boolean;
   is_talking: boolean;
+  is_heard: boolean;
+  page: number | null;
 }
 
 type Refusal = 'expired' | 'invalid';
@@ -46,7 +49,10 @@ export class Contact {
     onAnswer: (before: Reach) => void,
   ) {
     this.wake = repeat(
-      () => (isBusy() ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS),
+      () => {
+        if (!isBusy()) return IDLE_INTERVAL_MS;
+        return this.state?.is_talking ? TALK_INTERVAL_MS : BUSY_INTERVAL_MS;
+      },
       async () => {
         const before = this.reach;
         if (before === 'expired') return;

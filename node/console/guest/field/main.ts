@@ -6,6 +6,7 @@ import { notesOf, warningsOf } from './notes';
 import { button, writeLines } from './parts';
 import { ReportForm } from './patrol/form';
 import { Rounds } from './patrol/rounds';
+import { talkWords } from './rules';
 import { Unit } from './unit';
 import { clock, HEADLINES, WORDS } from './words';
 
@@ -65,7 +66,7 @@ function show() {
   write(headline, say(big));
   write(advice, say(small));
   talk.hidden = talkState === 'idle';
-  if (talkState !== 'idle') write(talk, say(WORDS[talkState]));
+  if (talkState !== 'idle') write(talk, say(WORDS[talkWords(talkState, contact)]));
   const stop = confirming === null ? WORDS.stop : WORDS.confirmStop;
   write(send, say(camera.isWanted ? stop : WORDS.start));
   send.classList.toggle('stop', camera.isWanted);

@@ -3,10 +3,6 @@
 const SOUND_KBIT_S = 32;
 const PICTURE_MIN_KBIT_S = 50;
 const BLOCKED_FAILURES_MIN = 2;
-/** Two mobiles on one link take it from each other more often than this. */
-const RIVALRY_INTERVAL_MAX_MS = 90_000;
-/** The node says "sending" for 15 s after the last packet, and its answer may be 6 s old. */
-const DISPLACED_DELAY_MS = 22_000;
 
 /** `lines`: the shorter side of the camera's picture. */
 export function encodingFor(kbitS: number, lines: number) {
@@ -17,16 +13,10 @@ export function encodingFor(kbitS: number, lines: number) {
   };
 }
 
-/**
- * What a page without a session does. `lossesMs`: when it closed its last sessions, the latest
- * first. One loss may be a change of network, and is mended at once. After a second the page keeps
- * quiet: what the node then goes on receiving comes from another mobile.
- */
-export function stepAfter(lossesMs: number[], nowMs: number, isReceived: boolean) {
-  const [last, before] = lossesMs;
-  if (!isReceived || last === undefined || before === undefined) return 'connect';
-  if (last - before > RIVALRY_INTERVAL_MAX_MS) return 'connect';
-  return nowMs - last < DISPLACED_DELAY_MS ? 'wait' : 'yield';
+/** Whose picture the site receives. `own` is this page's number. */
+export function senderOf(state: { is_sending: boolean; page: number | null } | null, own: number) {
+  if (!state?.is_sending) return 'nobody';
+  return state.page === own ? 'own' : 'other';
 }
 
 export interface Facts {
@@ -42,6 +32,8 @@ export interface Facts {
   canRecord: boolean;
   hasBacklog: boolean;
   isDisplaced: boolean;
+  /** The site receives another page's picture. */
+  isTaken: boolean;
 }
 
 /** "Sending" is said only while the site confirms that the picture arrives. */
@@ -51,8 +43,9 @@ export function headlineOf(facts: Facts) {
   if (camera === 'opening' || camera === 'stalled') return camera;
   if (camera === 'off') {
     if (facts.isDisplaced) return 'displaced';
-    if (reach === 'reached') return facts.hasBacklog ? 'delivering' : 'ready';
-    return reach;
+    if (reach !== 'reached') return reach;
+    if (facts.hasBacklog) return 'delivering';
+    return facts.isTaken ? 'taken' : 'ready';
   }
   if (reach === 'reached' && facts.isConnected && facts.isReceived) {
     return facts.isWatched ? 'watched' : 'sending';
@@ -65,3 +58,11 @@ export function headlineOf(facts: Facts) {
 }
 
 export type Headline = ReturnType<typeof headlineOf>;
+
+/** A line that stands is not yet a listener: the call may be held, or still to be dialled. */
+export function talkWords(
+  line: 'connecting' | 'talking' | 'muted',
+  { reach, state }: { reach: Facts['reach']; state: { is_heard: boolean } | null },
+) {
+  return line === 'talking' && reach === 'reached' && !state?.is_heard ? 'unheard' : line;
+}

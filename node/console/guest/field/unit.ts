@@ -7,7 +7,7 @@ import { Contact, type Reach } from './contact';
 import { Backlog, type BacklogState } from './late/backlog';
 import { Outbox } from './patrol/outbox';
 import { Position } from './position';
-import { headlineOf } from './rules';
+import { headlineOf, senderOf } from './rules';
 import { TalkBack } from './talk';
 import { Uplink } from './uplink';
 
@@ -73,13 +73,15 @@ export class Unit {
 
   get headline() {
     const { contact, uplink, backlogState } = this;
+    const sender = senderOf(contact.state, uplink.page);
     return headlineOf({
       reach: contact.reach,
       camera: this.camera.state,
       hasWebRtc: uplink.isSupported,
       isConnected: uplink.isConnected,
       failures: uplink.failures,
-      isReceived: contact.state?.is_sending ?? false,
+      isReceived: sender === 'own',
+      isTaken: sender === 'other',
       isWatched: contact.state?.is_watched ?? false,
       canRecord: backlogState.fault === null,
       hasBacklog: backlogState.waitingMs > 0,

@@ -3,14 +3,29 @@
 import { type Access, request } from '../kit/request';
 import { hasWebRtc, isConnected } from '../kit/site';
 import type { UnitState } from './contact';
-import { encodingFor, stepAfter } from './rules';
+import { encodingFor, senderOf } from './rules';
 
 const OFFER_TIMEOUT_MS = 15_000;
 const CONNECT_TIMEOUT_MS = 12_000;
 /** A session that carries nothing for so long is replaced. The browser itself would wait 30 s. */
 const STALL_TIMEOUT_MS = 6_000;
 
+const PAGE_KEY = 'weir.field.page';
+
+/** It outlives a reload, after which the site still holds the session of this same mobile. */
+function pageNumber(): number {
+  const drawn = 1 + Math.floor(Math.random() * 2 ** 31);
+  try {
+    const kept = Number(sessionStorage.getItem(PAGE_KEY)) || drawn;
+    sessionStorage.setItem(PAGE_KEY, String(kept));
+    return kept;
+  } catch {
+    return drawn;
+  }
+}
+
 export class Uplink {
+  readonly page = pageNumber();
   /** Sessions in a row that have carried nothing although the site answers. */
   failures = 0;
   private stream: MediaStream | null = null;
@@ -19,7 +34,8 @@ export class Uplink {
   /** By `performance.now()`. */
   private deadlineMs = 0;
   private hasCarried = false;
-  private lossesMs: number[] = [];
+  /** The site has named this page since the button was pressed. Until then it takes the link. */
+  private hasHeld = false;
   private hangingUp: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -47,33 +63,30 @@ export class Uplink {
 
   stop() {
     if (this.peer) {
-      this.hangingUp = request(this.access, 'whip', {
+      this.hangingUp = request(this.access, `whip?page=${this.page}`, {
         method: 'DELETE',
         timeoutMs: STALL_TIMEOUT_MS,
       });
     }
-    [this.stream, this.failures, this.lossesMs] = [null, 0, []];
+    [this.stream, this.failures, this.hasHeld] = [null, 0, false];
     this.close();
   }
 
   /** Takes each answer of the site. */
   follow(state: UnitState) {
     if (!this.stream || !this.isSupported) return;
-    if (this.isConnected && state.is_sending) {
+    const sender = senderOf(state, this.page);
+    if (sender === 'other' && this.hasHeld) return this.onDisplaced();
+    this.hasHeld ||= state.page === this.page;
+    if (this.isConnected && sender === 'own') {
       [this.failures, this.hasCarried] = [0, true];
       this.deadlineMs = performance.now() + STALL_TIMEOUT_MS;
     } else if (this.peer && performance.now() > this.deadlineMs) {
-      if (this.hasCarried) this.lossesMs = [performance.now(), ...this.lossesMs.slice(0, 1)];
-      else this.failures += 1;
+      if (!this.hasCarried) this.failures += 1;
       this.close();
     }
-    if (this.peer) return void this.limit(state.kbit_s).catch(() => {});
-    const step = stepAfter(this.lossesMs, performance.now(), state.is_sending);
-    if (step === 'yield') this.onDisplaced();
-    if (step !== 'connect') return;
-    // From now on, what the node receives may be this page's own again.
-    this.lossesMs = this.lossesMs.slice(0, 1);
-    void this.connect(this.stream, state.kbit_s);
+    if (this.peer) this.limit(state.kbit_s).catch(() => {});
+    else void this.connect(this.stream, state.kbit_s);
   }
 
   private close() {
@@ -99,7 +112,7 @@ export class Uplink {
       // The end of the last session must not overtake this offer.
       await this.hangingUp;
       if (this.peer !== peer) return;
-      const { status, text } = await request(this.access, 'whip', {
+      const { status, text } = await request(this.access, `whip?page=${this.page}`, {
         method: 'POST',
         type: 'application/sdp',
         body: offer.sdp,

@@ -18,6 +18,14 @@ export const HEADLINES: Record<Headline, [tone: Tone, headline: Words, advice: W
       'Picture, sound and position go to the duty room, and are recorded.',
     ],
   ],
+  taken: [
+    'wary',
+    ['另一部手机在回传', 'Another phone is sending'],
+    [
+      '本机开始回传会把它顶掉。请向值班室另要一个链接；上报不受影响。',
+      'If you start, its picture ends. Ask the duty room for a link of your own. You can still report.',
+    ],
+  ],
   offline: [
     'wary',
     ['没有信号', 'No coverage'],
@@ -113,7 +121,8 @@ export const WORDS = {
   turn: ['切换镜头', 'Other camera'],
   report: ['巡堤上报', 'Patrol report'],
   connecting: ['值班室正在呼叫…', 'The duty room is calling…'],
-  talking: ['正在与值班室通话，请直接说话', 'The duty room is on the line. Just speak'],
+  talking: ['已接通值班室，请讲', 'The duty room is on the line. Just speak'],
+  unheard: ['请稍等，值班室暂时听不到', 'Please wait. The duty room does not hear you now'],
   muted: ['值班室在讲话，点按收听', 'The duty room is speaking. Tap to listen'],
   keepOn: [
     '不要锁屏或切换应用，否则回传和录像都会停止。',
