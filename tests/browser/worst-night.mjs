@@ -46,7 +46,8 @@ const DETAILS = [
   `water/${DAM}`, 'water-intake', 'talk/calls', 'talk/kits', 'faxes', 'duty/log', 'duty/hand-over',
   'duty/roll-calls', 'incidents', 'actions',
   'admin/station', 'admin/plan', 'admin/layer', 'admin/history',
-  'admin/start', 'replay',
+  'admin/start', 'admin/camera', 'admin/gb_device', 'admin/gb_upper', 'replay',
+  'footage/R5-gauge', 'patrols/schedules',
 ];
 
 const typed = ['ops/deploy/demo', 'tests/demo', 'tests/receivers'].flatMap((path) => (
@@ -110,6 +111,21 @@ async function raiseAlarms(page, demo) {
 async function cutALink(page, demo) {
   demo.stdin.write('c');
   await page.locator('[data-testid="site-R5"]:not([data-health="ok"])').waitFor();
+}
+
+/** A patrol reports piping from the demo's link, and a meeting is opened. Returns their pages. */
+async function reportAndMeet(page, demo, welcome) {
+  const mobile = await page.context().newPage();
+  await mobile.goto(welcome.match(/https:\S+\/field#\S+/)[0]);
+  for (const key of ['report', 'danger-piping', 'submit']) {
+    await mobile.getByTestId(`field-${key}`).click();
+  }
+  await mobile.locator('[data-testid="field-reports"] [data-state="delivered"]').waitFor();
+  await mobile.close();
+  demo.stdin.write('v');
+  const newest = (path, list) => eventually(async () => (await api(page, path))[list][0].id);
+  const [report, meeting] = [await newest('patrol-reports', 'reports'), await newest('meetings', 'meetings')];
+  return [`#/patrols/reports/${report}`, `#/meetings/${meeting}`];
 }
 
 /** The visit lasts longer than a run. */
@@ -307,9 +323,10 @@ async function visit(browser, demo) {
   await step('a second demo is refused', aSecondDemoIsRefused());
   await step('four alarms stand and the gateways fail', raiseAlarms(page, demo));
   await step('a link is cut', cutALink(page, demo));
+  const made = await step('a danger and a meeting', reportAndMeet(page, demo, welcome));
   await step('a plan runs', keepAPlanRunning(page));
   page.setDefaultTimeout(PAGE_TIMEOUT_MS);
-  const all = new Set(DETAILS.map((one) => `#/${one}`));
+  const all = new Set([...DETAILS.map((one) => `#/${one}`), ...made ?? []]);
   await step('the rail and the lists lead to their pages', findAddresses(page, all));
   for (const screen of SCREENS) {
     for (const lang of ['zh', 'en']) await round(page, [...all], { screen, lang });

@@ -43,15 +43,15 @@ pub(crate) async fn connected(node: &Node) -> Result<()> {
     .await
 }
 
-/// Issues a field link that lasts as long as any may, sets its team an hourly patrol, and returns
-/// its address.
+/// Issues a field link that lasts as long as any may, sets its team a patrol so frequent that
+/// a visitor sees a round missed, and returns its address.
 pub(crate) async fn field_link(node: &Node) -> Result<String> {
     let site = node.place.site;
     let request =
         json!({ "site": site, "name": "抢险一组", "way": "edge", "minutes": 7 * 24 * 60 });
     let link: Value = node.api().post("/api/v1/field-links", Some(OFFICER), &request).await?;
     let patrol = json!({
-        "site": site, "section": "下湾堤段", "links": [link["id"]], "interval_min": 60,
+        "site": site, "section": "下湾堤段", "links": [link["id"]], "interval_min": 10,
         "leader": SHIFT_LEADER,
     });
     let _set: Value = node.api().post("/api/v1/patrols", Some(OFFICER), &patrol).await?;
