@@ -15,7 +15,7 @@ async function loaded(name) {
   return import(`data:text/javascript,${encodeURIComponent(code)}`);
 }
 const bar = await loaded('bar.ts');
-const { pathOf, recordedAt } = await loaded('contract.ts');
+const { pathOf, recordedAt, worthAsking } = await loaded('contract.ts');
 
 const at = (text) => Date.parse(`2026-${text}`);
 const stretch = (from, until) => ({ from_ms: at(from), until_ms: at(until) });
@@ -78,4 +78,15 @@ test("a line's own site is looked at first, and cameras without footage never", 
   const cameras = [['a', 'HQ', 'events'], ['b', 'R3', 'never'], ['c', 'R3', 'sending']]
     .map(([id, site, when]) => ({ id, site, when }));
   assert.deepEqual(recordedAt({ cameras }, ['R3', 'HQ', 'R3']).map(({ id }) => id), ['c', 'a']);
+});
+
+test('field links do not keep cameras from being asked, and are not shown for want of footage', () => {
+  const all = ['u1', 'u2', 'u3', 'c1', 'c2', 'c3'].map((id) => ({ id, is_field_unit: id[0] === 'u' }));
+  assert.deepEqual(worthAsking(all, 2), { asked: ['u1', 'u2', 'c1', 'c2'], last: 'c1' });
+});
+
+test('a clip that is picked does not reach into the future', () => {
+  assert.deepEqual(bar.clipAt(5_500, 100_000), { from_ms: 5_000, until_ms: 65_000 });
+  assert.deepEqual(bar.clipAt(5_500, 15_900), { from_ms: 5_000, until_ms: 15_000 });
+  assert.deepEqual(bar.clipAt(5_500, 5_600), { from_ms: 4_000, until_ms: 5_000 });
 });

@@ -26,13 +26,18 @@
   });
 </script>
 
+{#if dock.hasMeeting}
+  {#await import('../meetings/SeatBar.svelte') then { default: SeatBar }}
+    <Guard><SeatBar /></Guard>
+  {:catch}{/await}
+{/if}
 <section class="dock" aria-label={t('dock.title')} data-testid="dock">
   <div class="controls" class:calling={dock.call} class:agent class:unfolded={dock.isUnfolded}>
     <div class="stack" class:lifted={drawer.open !== null} bind:this={dock.cards}></div>
     <Guard><Phone /></Guard>
     <div class="talk"><Guard><TalkLoader /></Guard></div>
-    {#if dock.hasMeeting || tasks.all.some(({ kind }) => kind.startsWith('meeting_'))}
-      <!-- If its code cannot be loaded there is no seat, and the tasks are still listed. -->
+    {#if tasks.all.some(({ kind }) => kind.startsWith('meeting_'))}
+      <!-- If its code cannot be loaded the tasks are still listed. -->
       {#await import('../meetings/MeetingCards.svelte') then { default: MeetingCards }}
         <Guard><MeetingCards /></Guard>
       {:catch}{/await}

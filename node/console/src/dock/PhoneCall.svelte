@@ -54,6 +54,7 @@
     if (code !== null && code.verb !== 'take_over' && requestedVerb(call) !== undefined) {
       return t('supervise.of', { who: code.extension });
     }
+    if (call.with === phone.guestLine?.dial) return phone.guestLine.name;
     return whose(call.with, call.name || conference?.title || null);
   });
   /** A call that is only supervised is not this person's to record, hold or transfer. */
@@ -131,7 +132,7 @@
         {#if phone.muted && call.state === 'talking'}<b>{t('phone.muted')}</b>{/if}
         <span class:sr={call.state === 'talking' && !call.held_there}>{standing}</span>
         {#if !isOver}{duration(Math.max(0, clock.node - call.since_ms))}{/if}
-        {#if why !== null}· {why}{/if}
+        {#if why !== null && isOver}· {why}{/if}
         {#if call.recorded && !isOver}
           <span class="recorded nowrap" title={t('record.mark')} data-testid="recorded-{call.call}">
             <Icon name="record" size={14} />{t('record.mark')}
@@ -174,6 +175,9 @@
     <Icon name="mute" />
     <b role="status" data-testid="muted-{call.call}">{t('phone.mutedByHost')}</b>
   </Card>
+{/if}
+{#if why !== null && !isOver && !sends}
+  <Card fault closable><b role="alert" data-testid="not-transferred">{why}</b></Card>
 {/if}
 
 <style>

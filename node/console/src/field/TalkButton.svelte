@@ -36,9 +36,9 @@
   let { link, name, isCamera = false }: Props = $props();
 
   let isAsking = $state(false);
-  let asked = $state.raw<{ link: string; dial: string } | null>(null);
   let remark = $state.raw<{ text: string; durationMs: number } | null>(null);
 
+  const asked = $derived(phone.guestLine);
   const call = $derived(phone.calls.find((one) => (
     asked?.link === link && one.with === asked.dial && one.state !== 'ended'
   )));
@@ -62,7 +62,7 @@
         `/api/v1/${isCamera ? 'cameras' : 'field-links'}/${encodeURIComponent(unit.link)}/talk`,
         { method: 'POST', timeoutMs: ANSWER_TIMEOUT_MS },
       );
-      asked = { link: unit.link, dial };
+      phone.guestLine = { ...unit, dial };
       if (phone.standing !== 'on') {
         remark = { text: w(phone.numberless ? 'onlyByDesk' : 'byDesk', { dial }), durationMs };
       }

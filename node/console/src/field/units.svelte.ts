@@ -41,6 +41,16 @@ class FieldUnits {
     return standingOf(link, this.polled.ageMs, this.polled.error !== null);
   }
 
+  /** The site that a unit works for. Its camera names the one that takes its picture. */
+  siteOf({ id, site }: { id: string; site: string }): string {
+    return this.all.find(({ source }) => source === id)?.site ?? site;
+  }
+
+  /** Whether this is the camera of a unit that does not send. */
+  isIdle(camera: string): boolean {
+    return this.all.some((one) => one.source === camera && this.standing(one) !== 'sending');
+  }
+
   marker({ id, name, person, live: now }: FieldLink): UnitMarker | null {
     if (!now?.position) return null;
     const { lon, lat, accuracy_m, age_ms } = now.position;

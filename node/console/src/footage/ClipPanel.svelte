@@ -6,6 +6,7 @@
   import { saveFile } from '../forms/saving';
   import Icon from '../parts/Icon.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import { clock } from '../state/clock.svelte';
   import { Polled } from '../state/polled.svelte';
   import { Requester } from '../state/requester.svelte';
   import { prefs } from '../state/prefs.svelte';
@@ -56,7 +57,7 @@
   });
 
   function set(end: keyof Stretch, ms: number | null) {
-    if (ms !== null) onpick({ ...picked, [end]: ms });
+    if (ms !== null) onpick({ ...picked, [end]: Math.min(ms, Math.floor(clock.node)) });
   }
 
   async function fetchClip() {

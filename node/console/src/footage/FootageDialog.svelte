@@ -8,7 +8,7 @@
   import { t } from '../words/i18n.svelte';
   import { dateAndTime } from '../words/time';
   import CameraChoice from './CameraChoice.svelte';
-  import { pathOf, type Recorded, type Times } from './contract';
+  import { pathOf, worthAsking, type Recorded, type Times } from './contract';
   import FootageView from './FootageView.svelte';
   import { w } from './words';
 
@@ -28,11 +28,11 @@
   }
 
   onMount(async () => {
-    const asked = cameras.slice(0, CAMERAS_ASKED_MAX).map(({ id }) => ({ id, has: hasFootage(id) }));
-    for (const { id, has } of asked) {
+    const { asked, last } = worthAsking(cameras, CAMERAS_ASKED_MAX);
+    for (const { id, has } of asked.map((id) => ({ id, has: hasFootage(id) }))) {
       if (await has) return void (chosen = { camera: id, fromMs: atMs });
     }
-    chosen = asked[0] && { camera: asked[0].id, fromMs: atMs };
+    if (last) chosen = { camera: last, fromMs: atMs };
   });
 </script>
 

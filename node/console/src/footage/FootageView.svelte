@@ -10,8 +10,9 @@
   import { clock } from '../state/clock.svelte';
   import { Polled } from '../state/polled.svelte';
   import { prefs } from '../state/prefs.svelte';
+  import { session } from '../state/session.svelte';
   import { dateAndTime, hms, toTheMinute } from '../words/time';
-  import { atOrAfter, atTime, bandKind, dayOf, holds, joined, size, windowOf } from './bar';
+  import { atOrAfter, atTime, bandKind, clipAt, dayOf, holds, joined, size, windowOf } from './bar';
   import type { Stretch, Zoom } from './bar';
   import ClipPanel from './ClipPanel.svelte';
   import ClockField from './ClockField.svelte';
@@ -32,6 +33,8 @@
   const TODAY_INTERVAL_MS = 10_000;
   /** For a past day, and for an index that crosses a satellite. */
   const SLOW_INTERVAL_MS = 60_000;
+  /** The node may wait for a site that has just been cut off, and then for its keeper. */
+  const INDEX_TIMEOUT_MS = 20_000;
   const MINUTE_MS = 60_000;
   const ZOOMS = ['day', 'hour', 'minutes'] as const;
 
@@ -50,7 +53,7 @@
   playback.atMs = untrack(() => fromMs ?? Math.floor(clock.node));
   const atMs = $derived(playback.atMs);
   const path = $derived(pathOf(source, '', dayOf(atMs)));
-  const index = $derived(new Polled<Times>(path));
+  const index = $derived(new Polled<Times>(path, undefined, { timeoutMs: INDEX_TIMEOUT_MS }));
   const parts = $derived(index.value?.stretches ?? []);
   const rows = $derived(joined(parts.filter(isWorthTelling).map((one) => {
     const kind = bandKind(one);
@@ -100,8 +103,7 @@
   }
 
   function pick() {
-    const from_ms = atMs - (atMs % 1_000);
-    picked = { from_ms, until_ms: from_ms + MINUTE_MS };
+    picked = clipAt(atMs, clock.node);
   }
 
   function turn(by: -1 | 1) {
@@ -161,7 +163,7 @@
         <ClipPanel {source} {picked} {atMs} onpick={(one) => (picked = one)} onarrived={arrived} />
       {:else}
         <button type="button" onclick={pick} data-testid="footage-pick">
-          <Icon name="down" size={14} />{w('pick')}
+          <Icon name="down" size={14} />{w(session.isViewer ? 'pickOnly' : 'pick')}
         </button>
       {/if}
       {#if index.value?.has_other || other}

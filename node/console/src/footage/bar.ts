@@ -80,6 +80,13 @@ export function nearestTime(ms: number, field: string): number | null {
   return all.sort((a, b) => Math.abs(a - ms) - Math.abs(b - ms))[0] ?? null;
 }
 
+/** The minute from a moment on, in whole seconds. It ends now at the latest. */
+export function clipAt(ms: number, nowMs: number): Stretch {
+  const whole = (one: number) => one - (one % 1_000);
+  const until_ms = whole(Math.min(ms + MINUTE_MS, nowMs));
+  return { from_ms: Math.min(whole(ms), until_ms - 1_000), until_ms };
+}
+
 /** In powers of 1,000, as disks and links are sold. */
 export function size(bytes: number): string {
   const units = ['kB', 'MB', 'GB', 'TB'];

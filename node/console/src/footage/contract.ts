@@ -38,3 +38,12 @@ export function recordedAt(overview: Overview | undefined, sites: string[]): Rec
     overview?.cameras.filter((one) => one.site === site && one.when !== 'never') ?? []
   ));
 }
+
+/** Which of them to ask for the footage of a moment: `most` field units, and as many cameras. The
+ *  last is shown if none has any. Links that have long ended must not crowd the cameras out. */
+export function worthAsking(all: Recorded[], most: number): { asked: string[]; last?: string } {
+  const first = (areUnits: boolean) => all.filter((one) => one.is_field_unit === areUnits).slice(0, most);
+  const [units, cameras] = [first(true), first(false)];
+  const asked = all.filter((one) => units.includes(one) || cameras.includes(one));
+  return { asked: asked.map(({ id }) => id), last: (cameras[0] ?? units[0])?.id };
+}

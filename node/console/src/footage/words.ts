@@ -93,6 +93,7 @@ export const w = translator({
   until: ['终点', 'Until'],
   here: ['取当前', 'Here'],
   pick: ['选取片段并导出', 'Pick a clip to export'],
+  pickOnly: ['选取片段', 'Pick a clip'],
   unpick: ['取消选取', 'Drop the clip'],
   backwards: ['终点须晚于起点', 'It must end after it begins'],
   tooLong: ['一次最长 1 小时', 'At most an hour at a time'],

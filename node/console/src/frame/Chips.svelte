@@ -13,7 +13,7 @@
 
   const hasUnits = $derived(live.cameras?.some((one) => one.is_field_unit));
   let field = $state.raw<typeof import('../field/notice')>();
-  const all = $derived([...notices(), ...field?.notices() ?? []]);
+  const all = $derived(notices(field?.notices()));
   const widths = $state<Record<string, number>>({});
   let room = $state(0);
   let foldWidth = $state(0);

@@ -55,7 +55,7 @@
   .desk {
     position: relative;
     display: grid;
-    grid-template-rows: var(--top) var(--alarm) minmax(0, 1fr) var(--dock);
+    grid-template-rows: var(--top) var(--alarm) minmax(0, 1fr) auto;
     grid-template-columns: var(--rail) minmax(0, 1fr);
     height: 100dvh;
     background: var(--panel);

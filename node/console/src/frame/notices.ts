@@ -215,6 +215,7 @@ function* ownPosition(): Generator<Notice> {
   yield sharing.trouble ? { ...notice, look: 'fault', title: w('notSharing') } : notice;
 }
 
-export function notices(): Notice[] {
-  return [...gravest(), ...ownPosition(), ...declarations(), ...lesserFaults(), ...runs()];
+/** `units` stand early, since nothing else tells of a picture that has begun to come. */
+export function notices(units: Notice[] = []): Notice[] {
+  return [...gravest(), ...ownPosition(), ...units, ...declarations(), ...lesserFaults(), ...runs()];
 }

@@ -12,7 +12,9 @@
   import { creditOf, w } from './words';
 
   /** Sites and stations are not among them, so that no alarm can be switched off. */
-  const OPTIONAL = ['unit', 'flood', 'camera', 'speaker', 'person', 'vehicle', 'field'] as const;
+  const OPTIONAL = [
+    'unit', 'flood', 'camera', 'speaker', 'person', 'vehicle', 'field', 'danger',
+  ] as const;
 
   const { layers: all = [], tianditu } = $derived({ ...layers.list().value });
 </script>

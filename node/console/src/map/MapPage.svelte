@@ -5,14 +5,18 @@
 
   import AreaPanel from '../area/AreaPanel.svelte';
   import type { Highlight } from '../area/contract';
+  import type { Schemas } from '../contract';
   import { fieldUnits } from '../field/units.svelte';
   import Guard from '../parts/Guard.svelte';
   import Layout from '../parts/Layout.svelte';
   import Segmented from '../parts/Segmented.svelte';
+  import { clock } from '../state/clock.svelte';
+  import { Polled } from '../state/polled.svelte';
   import type { Route } from '../state/route.svelte';
   import PositionList from '../tracks/PositionList.svelte';
   import { positions } from '../tracks/positions.svelte';
   import Affected from './Affected.svelte';
+  import { dangerMarks, DANGERS_PATH } from './dangers';
   import { Drawing } from './drawing.svelte';
   import DrawingKeys from './DrawingKeys.svelte';
   import { Floods } from './floods.svelte';
@@ -29,6 +33,7 @@
 
   const PARTS = ['list', 'inundation', 'positions', 'area'] as const;
   const NEARBY_PX = 24;
+  const DANGERS_INTERVAL_MIN_MS = 2_000;
 
   let { route }: { route: Extract<Route, { at: 'map' }> } = $props();
 
@@ -48,7 +53,12 @@
   /** Once opened, the area's panel stays, so that a look at another keeps its draft. */
   let hasArea = $state(false);
 
-  const all = $derived([...scene.water, ...scene.moving, ...scene.units, ...scene.devices]);
+  const reported = new Polled<Schemas['PatrolReports']>(DANGERS_PATH);
+  const reports = $derived(reported.value?.reports ?? []);
+  const dangers = $derived.by(steady(() => dangerMarks(reports, clock.node, idOf('danger'))));
+  const all = $derived(
+    [...scene.water, ...dangers, ...scene.moving, ...scene.units, ...scene.devices],
+  );
   const picked = $derived(pickedKey ? all.find((one) => keyOf(one) === pickedKey) : undefined);
   const nearby = $derived.by(() => {
     const project = projector(viewport.view);
@@ -88,6 +98,7 @@
   });
 
   onMount(() => positions.follow());
+  onMount(() => reported.follow(['patrol_report', 'alarm'], DANGERS_INTERVAL_MIN_MS));
   $effect(() => (fieldUnits.exist ? fieldUnits.follow('closely') : undefined));
   $effect(() => {
     if (part === 'area') hasArea = true;
@@ -97,10 +108,10 @@
     const points = flood?.flatMap(({ rings }) => rings[0] ?? []) ?? ring;
     untrack(() => viewport.reveal(points));
   });
-  // A field unit may be outside what the map shows at first.
-  const pickedUnit = $derived(picked?.kind === 'field' ? picked.id : null);
+  // A field unit or a danger may be outside what the map shows at first.
+  const pickedOutside = $derived(['field', 'danger'].includes(picked?.kind ?? '') && pickedKey);
   $effect(() => {
-    if (pickedUnit) untrack(() => picked && viewport.reveal([picked.at]));
+    if (pickedOutside) untrack(() => picked && viewport.reveal([picked.at]));
   });
 
   function pick(mark: Mark | null) {
@@ -138,7 +149,10 @@
   <div class="side" inert={drawing !== undefined}>
     {#if picked}
       <div class="panel">
-        {#key pickedKey}<MarkDetail mark={picked} {nearby} onpick={pick} onwarn={warn} />{/key}
+        {#key pickedKey}
+          {@const report = reports.find(({ id }) => id === picked.id)}
+          <MarkDetail mark={picked} {nearby} {report} onpick={pick} onwarn={warn} />
+        {/key}
       </div>
     {/if}
     <div class="panel" hidden={picked !== undefined || part === 'area'}>

@@ -1,8 +1,10 @@
 <!-- The mark that was picked, with what can be done about it, and the marks that it covers. -->
 <script lang="ts">
+  import type { Schemas } from '../contract';
   import { fieldUnits } from '../field/units.svelte';
   import CameraTiles from '../panels/CameraTiles.svelte';
   import CallButton from '../parts/CallButton.svelte';
+  import ReportCard from '../patrols/ReportCard.svelte';
   import { lookAt } from '../situation/places';
   import SiteLink from '../situation/SiteLink.svelte';
   import { live } from '../state/live.svelte';
@@ -20,10 +22,11 @@
   interface Props {
     mark: Mark;
     nearby: Mark[];
+    report?: Schemas['PatrolReport'] | undefined;
     onpick: (mark: Mark | null) => void;
     onwarn: (units: string[]) => void;
   }
-  let { mark, nearby, onpick, onwarn }: Props = $props();
+  let { mark, nearby, report, onpick, onwarn }: Props = $props();
 
   const { kind, id, place, zone } = $derived(mark);
   const rows = $derived((place?.stations ?? mark.rows ?? []).slice(0, STATIONS_MAX));
@@ -61,6 +64,7 @@
     {#if place}
       <SiteLink site={place} />
       <a href={link.site(id)} onclick={() => lookAt(id)}>{w('openSite')}</a>
+    {:else if report}<ReportCard {report} isOpen={false} />
     {:else if zone}<a href={link.zone(zone)}>{w('openZone')}</a>
     {:else if camera}<CameraTiles cameras={[camera]} small />
     {:else if mark.person}{@render person(w('person'), { id: mark.person, name: mark.name })}

@@ -9,7 +9,8 @@ import { toWorld, type Xy } from './view';
 
 /** The earlier gets room first. */
 const KINDS = [
-  'site', 'field', 'person', 'vehicle', 'unit', 'flood', 'station', 'river', 'camera', 'speaker',
+  'site', 'danger', 'field', 'person', 'vehicle', 'unit', 'flood', 'station', 'river', 'camera',
+  'speaker',
 ] as const;
 export type Kind = (typeof KINDS)[number];
 

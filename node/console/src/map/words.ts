@@ -17,6 +17,7 @@ export const w = translator({
   person: ['人员', 'Person'],
   vehicle: ['车辆', 'Vehicle'],
   field: ['单兵', 'Field unit'],
+  danger: ['险情', 'Reported danger'],
   river: ['河流', 'River'],
   flood: ['淹没范围', 'Inundation zone'],
   panel: ['侧栏内容', 'Beside the map'],

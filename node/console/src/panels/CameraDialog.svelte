@@ -1,10 +1,11 @@
 <!-- One of several cameras, as large as the screen allows; the arrows go from one to the next. -->
 <script lang="ts" module>
   import type { Camera } from '../contract';
+  import { fieldUnits } from '../field/units.svelte';
   import { siteName } from '../state/acts';
   import { t } from '../words/i18n.svelte';
 
-  export const called = (one: Camera) => `${one.name} · ${siteName(one.site)}`;
+  export const called = (one: Camera) => `${one.name} · ${siteName(fieldUnits.siteOf(one))}`;
 </script>
 
 <script lang="ts">

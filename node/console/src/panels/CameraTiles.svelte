@@ -3,6 +3,7 @@
 <script lang="ts">
   import { onMount, tick } from 'svelte';
   import type { Camera } from '../contract';
+  import { fieldUnits } from '../field/units.svelte';
   import { OVERVIEW_PATH, type Overview } from '../footage/contract';
   import { arrows } from '../parts/arrows';
   import { siteName } from '../state/acts';
@@ -76,7 +77,7 @@
       {#if !wall}
         <p>
           <b>{camera.name}</b>
-          <span class="quiet">{siteName(camera.site)}</span>
+          <span class="quiet">{siteName(fieldUnits.siteOf(camera))}</span>
         </p>
       {/if}
     </li>

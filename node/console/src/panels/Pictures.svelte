@@ -2,6 +2,7 @@
      first, then those that give a picture, the own site's before others. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { fieldUnits } from '../field/units.svelte';
   import Empty from '../parts/Empty.svelte';
   import { adding } from '../parts/remedy';
   import Segmented from '../parts/Segmented.svelte';
@@ -29,17 +30,18 @@
   let first = $derived.by(() => (void site, 0));
 
   const isKnown = $derived(live.cameras !== null && live.overview !== null);
+  const areUnitsKnown = $derived(fieldUnits.polled.value !== undefined);
   /** As they were when the view was opened or the site chosen: no tile moves under a finger. */
   const offline = $derived.by(() => {
-    void [site, isKnown];
+    void [site, isKnown, areUnitsKnown];
     return untrack(() => new Set(allCameras().flatMap(({ id, site: at }) => {
       const isUnreachable = ['cut', 'no-node'].includes(live.site(at)?.health ?? '');
-      return isUnreachable || viewers.isOffline(id) ? [id] : [];
+      return isUnreachable || viewers.isOffline(id) || fieldUnits.isIdle(id) ? [id] : [];
     })));
   });
   const cameras = $derived(arranged(
     allCameras()
-      .filter((one) => site === '' || one.site === site)
+      .filter((one) => site === '' || fieldUnits.siteOf(one) === site)
       .sort((a, b) => Number(offline.has(a.id)) - Number(offline.has(b.id))),
     placed,
   ));

@@ -37,12 +37,16 @@
     <span>{w('every', { n: patrol.interval_min })}</span>
     <span class="num">{minute(patrol.from_ms)} – {minute(patrol.until_ms)}</span>
   </p>
+  {#each goesOn ? patrol.links.filter((one) => !one.is_open) : [] as { id, name } (id)}
+    <p class="note tone-fault">{w('linkEnded', { name })}</p>
+  {/each}
   <ul class="row">
     {#each [...patrol.rounds].reverse() as round (round.number)}
-      <li class="tag" class:tone-strong={round.state === 'missed'}>
+      {@const isUnknown = round.state === 'unknown'}
+      <li class="tag" class:tone-strong={round.state === 'missed'} class:tone-fault={isUnknown}>
         <span class="num">{time(round.from_ms)}–{time(round.until_ms)}</span>
         {#if round.report}<a href="#/patrols/reports/{round.report}">{w(round.state)}</a>
-        {:else}{w(round.state)}{/if}
+        {:else}{w(isUnknown ? 'roundUnknown' : round.state)}{/if}
         {#if round.call}· {w(round.call)}{/if}
       </li>
     {/each}

@@ -1,10 +1,13 @@
 <!-- One report. Its files may lie behind a satellite, so they load only when it is opened. -->
 <script lang="ts">
   import type { Schemas } from '../contract';
+  import { pictureLink } from '../field/contract';
+  import { fieldUnits } from '../field/units.svelte';
   import { saveFile } from '../forms/saving';
+  import LevelBadge from '../parts/LevelBadge.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { minute } from '../search/times';
-  import { siteName } from '../state/acts';
+  import { actorName, siteName } from '../state/acts';
   import { download } from '../state/api';
   import { Requester } from '../state/requester.svelte';
   import { session } from '../state/session.svelte';
@@ -22,6 +25,10 @@
   const position = $derived(report.position
     ? w('position', { lon: report.position.lon.toFixed(5), lat: report.position.lat.toFixed(5) })
     : w('noPosition'));
+  const accuracyM = $derived(report.position?.accuracy_m);
+  const isSending = $derived(fieldUnits.open.some((one) => (
+    one.id === report.link && fieldUnits.standing(one) === 'sending'
+  )));
 
   const draft = (format: string) => request.run(async () => saveFile(await download(
     `/api/v1/patrol-reports/${report.id}/first-report?format=${format}`, DOWNLOAD_TIMEOUT_MS,
@@ -30,15 +37,22 @@
 
 <article data-testid="patrol-report">
   <div class="row">
-    <span class="tag" class:tone-strong={isDanger}>{w(report.danger)}</span>
+    {#if report.level}<LevelBadge level={report.level} words={w(report.danger)} solid />
+    {:else}<span class="tag">{w(report.danger)}</span>{/if}
     {#if isOpen}<b class="grow">{place}</b>
     {:else}<a class="grow" href="#/patrols/reports/{report.id}">{place}</a>{/if}
+    {#if report.acknowledged}
+      {@const by = report.acknowledged}
+      <span class="quiet">{w('acknowledged', { who: actorName(by), at: minute(by.at_ms) })}</span>
+    {:else if isDanger}<span class="tag tone-strong">{w('unacknowledged')}</span>{/if}
     <span class="num">{minute(report.made_ms)}</span>
   </div>
   {#if report.remark}<p class="remark">{report.remark}</p>{/if}
   <p class="row quiet">
     <span>{who}</span>
-    <span class="num">{position}</span>
+    <span class="num">{position} {accuracyM ? w('accuracy', { n: accuracyM }) : ''}</span>
+    {#if isDanger && report.position}<a href="#/map/danger/{report.id}">{w('onMap')}</a>{/if}
+    {#if isSending}<a href={pictureLink(report.link)}>{w('watch')}</a>{/if}
     {#if report.is_late}<span>{w('cameLate', { at: minute(report.received_ms) })}</span>{/if}
     {#if !isOpen && report.photos.length > 0}
       <span>{w('photos', { n: report.photos.length })}</span>

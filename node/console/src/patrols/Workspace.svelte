@@ -3,9 +3,12 @@
   import type { Schemas } from '../contract';
   import ReadState from '../forms/ReadState.svelte';
   import WorkspaceFrame from '../forms/WorkspaceFrame.svelte';
+  import { listed } from '../forms/words';
   import Empty from '../parts/Empty.svelte';
+  import { live } from '../state/live.svelte';
   import { Polled } from '../state/polled.svelte';
   import { session } from '../state/session.svelte';
+  import { named } from '../words/i18n.svelte';
   import PatrolDialog from './PatrolDialog.svelte';
   import PatrolRow from './PatrolRow.svelte';
   import ReportCard from './ReportCard.svelte';
@@ -36,9 +39,11 @@
   );
   const patrols = new Polled<Schemas['Patrols']>('/api/v1/patrols');
   const last = $derived(list.value?.reports[PAGE_REPORTS - 1]);
+  const cutOff = $derived(live.sites.filter(({ health }) => health === 'cut').map(named));
 
   $effect(() => {
-    if (part === 'reports') return (chosen ? one : list).follow(['patrol_report'], READ_INTERVAL_MIN_MS);
+    const reports = chosen ? one : list;
+    if (part === 'reports') return reports.follow(['patrol_report', 'alarm'], READ_INTERVAL_MIN_MS);
     return patrols.follow(['patrol', 'patrol_report'], READ_INTERVAL_MIN_MS, () => ROUNDS_INTERVAL_MS);
   });
 
@@ -63,6 +68,9 @@
       </label>
     {/if}
   {/snippet}
+  {#if cutOff.length > 0 && !chosen}
+    <p class="note tone-fault" data-testid="patrols-cut">{w('cut', { sites: listed(cutOff) })}</p>
+  {/if}
   {#if part === 'schedules'}
     <ReadState polled={patrols} />
     {#each patrols.value?.patrols ?? [] as patrol (patrol.id)}<PatrolRow {patrol} {onchange} />

@@ -171,7 +171,7 @@ export function whose(number: string, name: string | null): string {
   const code = parseSupervisionCode(number);
   if (code !== null) return t(`supervise.${code.verb}.of`, { who: code.extension });
   if (/^\*4[89]\d+$/.test(number)) return t('broadcast.live');
-  if (number.startsWith('*42')) return t('calls.fieldUnit');
+  if (number.startsWith('*42')) return name ?? t('calls.fieldUnit');
   if (/^\*44\d{6}$/.test(number)) return name ?? t('talk.title');
   if (number.startsWith('*49*')) {
     return t('broadcast.liveTo', { zones: number.slice(4).replaceAll('*', ' ') });

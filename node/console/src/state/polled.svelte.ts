@@ -20,6 +20,7 @@ export class Polled<T> {
   constructor(
     readonly path: string | (() => string),
     private readonly complete = (answer: T) => answer,
+    private readonly options = {},
   ) {}
 
   get ageMs(): number {
@@ -49,7 +50,7 @@ export class Polled<T> {
   async read(): Promise<void> {
     const generation = ++this.#generation;
     try {
-      const value = await ask<T>(typeof this.path === 'string' ? this.path : this.path());
+      const value = await ask<T>(typeof this.path === 'string' ? this.path : this.path(), this.options);
       if (generation === this.#generation) this.#keep(this.complete(value));
     } catch (error) {
       if (generation !== this.#generation) return;

@@ -37,7 +37,7 @@ export const enCalls: Record<keyof typeof zhCalls, string> = {
   'calls.rings': 'rings {who}',
   'calls.talked': 'talked {age}',
   'calls.missedOne': 'missed',
-  'calls.fieldUnit': 'Field unit',
+  'calls.fieldUnit': 'Field unit or camera',
   'calls.unproven': 'unverified telephone {number} ({address})',
   'calls.seenBy': 'seen by {who} at {at}',
   'calls.elsewhere': 'can be ended at its own node only',

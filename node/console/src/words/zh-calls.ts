@@ -37,7 +37,7 @@ export const zhCalls = {
   'calls.rings': '振铃：{who}',
   'calls.talked': '通话 {age}',
   'calls.missedOne': '未接',
-  'calls.fieldUnit': '单兵对讲',
+  'calls.fieldUnit': '单兵或摄像机',
   'calls.unproven': '未验证的话机 {number}（{address}）',
   'calls.seenBy': '{who} 于 {at} 已知悉',
   'calls.elsewhere': '只能在其所在节点结束',
