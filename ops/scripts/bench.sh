@@ -9,7 +9,7 @@
 # BENCH_TALK_LISTENERS and BENCH_VIDEO_SECONDS. BENCH_VOICE_ONLY=talk measures talk groups alone.
 # Beside mediamtx and Janus: BENCH_VIDEO_CAMERAS, BENCH_VIDEO_VIEWERS, BENCH_VIDEO_PEOPLE,
 # BENCH_SECONDS and BENCH_ROUNDS; BENCH_VIDEO_ONLY=cameras, viewers, meeting, delay or first measures
-# that alone, and satellite the part beside SRT.
+# that alone, satellite the part beside SRT, and devices that of GB/T 28181.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . ops/scripts/say.sh
@@ -105,7 +105,9 @@ voice | video)
     # Two sockets a telephone.
     ulimit -n 16384 2>/dev/null || ulimit -n "$(ulimit -H -n)"
     [[ $1 == video && ${BENCH_VIDEO_ONLY:-satellite} != satellite ]] || by_itself "$bench" "$1"
-    [[ $1 != video || ${BENCH_VIDEO_ONLY:-} == satellite ]] || by_itself bash -c "$with_lan"' && exec "$0" "$@"' \
+    [[ $1 != video || ${BENCH_VIDEO_ONLY:-devices} != devices ]] || by_itself bash -c "$with_lan"' && exec "$0" "$@"' \
+        node tests/browser/video-cost-devices.mjs "$PWD/target/release/weir" "$video_peers/bin" target/bench
+    [[ $1 != video || ${BENCH_VIDEO_ONLY:-} =~ ^(satellite|devices)$ ]] || by_itself bash -c "$with_lan"' && exec "$0" "$@"' \
         node tests/browser/video-cost.mjs "$PWD/target/release/weir" "$video_peers/bin" target/bench
     ;;
 esac
