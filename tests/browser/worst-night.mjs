@@ -113,11 +113,11 @@ async function cutALink(page, demo) {
   await page.locator('[data-testid="site-R5"]:not([data-health="ok"])').waitFor();
 }
 
-/** A patrol reports piping from the demo's link, and a meeting is opened. Returns their pages. */
+/** A patrol reports seepage from the demo's link, and a meeting is opened. Returns their pages. */
 async function reportAndMeet(page, demo, welcome) {
   const mobile = await page.context().newPage();
   await mobile.goto(welcome.match(/https:\S+\/field#\S+/)[0]);
-  for (const key of ['report', 'danger-piping', 'submit']) {
+  for (const key of ['report', 'danger-seepage', 'submit']) {
     await mobile.getByTestId(`field-${key}`).click();
   }
   await mobile.locator('[data-testid="field-reports"] [data-state="delivered"]').waitFor();
