@@ -1,7 +1,7 @@
 <!-- Chooses what everybody sees large: somebody's screen, a field unit or a camera. -->
 <script lang="ts">
   import type { Camera } from '../contract';
-  import { units } from '../field/units.svelte';
+  import { fieldUnits } from '../field/units.svelte';
   import { arrows } from '../parts/arrows';
   import Dialog from '../parts/Dialog.svelte';
   import MoreRows from '../parts/MoreRows.svelte';
@@ -46,14 +46,14 @@
 
   function faultOf({ id, site, state }: Camera): string | undefined {
     if (['cut', 'no-node'].includes(live.site(site)?.health ?? '')) return w('cutOff');
-    if (units.isIdle(id)) return w('notSending');
+    if (fieldUnits.isIdle(id)) return w('notSending');
     return state && FAULTS.includes(state) ? word('camera', state) : undefined;
   }
 
   function cameras(areUnits: boolean): Choice[] {
     return allCameras().filter((one) => Boolean(one.is_field_unit) === areUnits).map((one) => ({
       testid: `show-camera-${one.id}`, name: one.name, what: { camera: one.id }, fault: faultOf(one),
-      about: `${w(areUnits ? 'fieldUnit' : 'camera')} · ${siteName(units.siteOf(one))}`,
+      about: `${w(areUnits ? 'fieldUnit' : 'camera')} · ${siteName(fieldUnits.siteOf(one))}`,
     }));
   }
 
