@@ -80,7 +80,8 @@ function aboutDevices(facts: SeatFacts): Notice[] {
   const { hasWebRtc, microphone, camera, isAsking, carrier } = facts;
   const unheard = (id: 'noDevices' | 'noMicrophone', reason: Reason) => {
     const remedy = remedyFor(reason);
-    return advised(id, soundOf(facts) === 'on' ? joined(NOTICES.listening, remedy) : remedy, 'telephone');
+    const advice = soundOf(facts) === 'on' ? joined(NOTICES.listening, remedy) : remedy;
+    return advised(id, advice, 'telephone');
   };
   if (!hasWebRtc) {
     const action = carrier === 'telephone' ? undefined : 'telephone';

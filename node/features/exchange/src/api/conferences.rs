@@ -268,3 +268,32 @@ pub(crate) fn invited(
     let invited = conferences::number(directory, site, &config.numbering(), named);
     invited.ok_or_else(|| problems::nobody_to_invite(named))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn muting_all_spares_only_the_own_seat_and_only_if_it_was_heard() {
+        let is_spared = |by: &str, is_seat, muted| {
+            let host = MemberView {
+                who: "li".into(),
+                site: "HQ".parse().unwrap(),
+                state: Part::Joined,
+                is_seat,
+                muted,
+                number: None,
+                asked: false,
+                held: false,
+                speaks: false,
+                level_dbfs: None,
+                silent: false,
+            };
+            let order = sparing(&FocusCommand::MuteAll(true), &by.parse().unwrap(), &[host]);
+            matches!(order, Some(FocusCommand::Mute { who, mute: false }) if who == by)
+        };
+        assert!(is_spared("li", true, false));
+        assert!(!is_spared("li", true, true) && !is_spared("li", false, false));
+        assert!(!is_spared("wang", true, false));
+    }
+}

@@ -17,7 +17,7 @@ use super::record::{
 /// A meeting whose root was never heard of again counts as over after this time.
 const UNHEARD_MS_MAX: u64 = 7 * 24 * 3_600_000;
 
-/// Verdicts on people at consoles that a site is told when it joins: the latest. A fact holds 4 KiB.
+/// Verdicts on people at consoles that a joining site is told: the latest. A fact holds 4 KiB.
 const VERDICTS_TOLD_MAX: usize = 12;
 
 pub(crate) type MeetingChange = RecordChange<MeetingRecord>;
