@@ -38,7 +38,7 @@ use weir_model::id::CallId;
 use weir_video::webrtc::offer::{AnswerTerms, OfferError, OfferedMedia};
 use weir_video::webrtc::session::WebrtcSocket;
 use weir_video::webrtc::stats::add;
-use weir_video::webrtc::{WebrtcStartError, demultiplexer, offer};
+use weir_video::webrtc::{WebrtcStartError, crypto, demultiplexer, offer};
 
 pub use action::{Act, ActError, ConsoleIncoming, LineError, Ring};
 pub use speaker_line::{SpeakerEvent, SpeakerLine};
@@ -193,7 +193,7 @@ impl Softphones {
         let PhoneParts { listen, advertise, ports, arrivals, limits } = parts;
         let failed = |error| WebrtcStartError::Host(listen, error);
         let limits = SoftphoneLimits { lines: limits.lines.min(LINES_MAX), ..limits };
-        let crypto = Arc::new(str0m::crypto::from_feature_flags());
+        let crypto = crypto::provider();
         let certificate = crypto.dtls_provider.generate_certificate();
         let certificate = certificate.ok_or(WebrtcStartError::Certificate)?;
         let socket =

@@ -7,6 +7,7 @@
 
 mod bandwidth;
 mod commands;
+pub mod crypto;
 pub mod demultiplexer;
 pub mod offer;
 mod offer_error;
@@ -163,7 +164,7 @@ impl Viewers {
             feeds: limits.feeds.min(PICTURES_MAX),
             ..limits
         };
-        let crypto = Arc::new(str0m::crypto::from_feature_flags());
+        let crypto = crypto::provider();
         let certificate = crypto.dtls_provider.generate_certificate();
         let certificate = certificate.ok_or(WebrtcStartError::Certificate)?;
         let socket =

@@ -3,6 +3,7 @@
 
 mod bandwidths;
 mod browser;
+mod ciphers;
 mod hostile;
 mod meeting;
 mod packing;
