@@ -8,7 +8,7 @@ use super::stage::Unit;
 /// A key frame that is due sooner is waited for.
 const KEY_FRAME_WAIT_MAX_NS: u64 = 600_000_000;
 /// A camera that makes key frames so often is always waited for.
-const FREQUENT_KEY_FRAME_INTERVAL_NS: u64 = 2_100_000_000;
+pub(super) const FREQUENT_KEY_FRAME_INTERVAL_NS: u64 = 2_100_000_000;
 
 #[derive(Debug, Default)]
 pub(super) struct KeyFrameWatch {

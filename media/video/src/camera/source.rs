@@ -1,6 +1,7 @@
 //! One stream of a device, as it was coded there. All views of it share the one connection,
 //! whichever side has opened it.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{LazyLock, Mutex, PoisonError};
 use std::time::Instant;
 
@@ -8,6 +9,7 @@ use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
 use weir_media_rules::video::UnitKind;
 
+use super::key_frames::FREQUENT_KEY_FRAME_INTERVAL_NS;
 use super::process::printable;
 use super::stage::{CameraStage, Unit};
 use super::state::{CameraState, Status};
@@ -33,13 +35,21 @@ pub(super) struct Source {
     counted: Mutex<Option<(u64, u64)>>,
     /// Ends the device that pushes now.
     pusher: Mutex<Option<CancellationToken>>,
+    /// Its last group of pictures is kept for a first viewer, even if the next is never far.
+    keeps_group: bool,
+    /// When its last key frame was taken.
+    key_ns: AtomicU64,
 }
 
 impl Source {
     pub(super) fn new(state: CameraState) -> Self {
         let status = watch::Sender::new(Status { state, ..Status::default() });
-        let (key, counted, pusher) = Default::default();
-        Self { stage: CameraStage::new(), status, key, counted, pusher }
+        let (key, counted, pusher, key_ns) = Default::default();
+        Self { stage: CameraStage::new(), status, key, counted, pusher, keeps_group: true, key_ns }
+    }
+
+    pub(super) fn keeping_group(self, keeps_group: bool) -> Self {
+        Self { keeps_group, ..self }
     }
 
     pub(super) fn state(&self) -> CameraState {
@@ -78,7 +88,17 @@ impl Source {
             self.show(CameraState::Playing, String::new());
         }
         self.count(unit.bytes.len() as u64);
+        let is_spared = unit.kind == UnitKind::Key && self.spares_group(unit.taken_ns);
         self.stage.publish(unit);
+        if is_spared {
+            self.stage.cut();
+        }
+    }
+
+    /// Whether the group that begins with a key frame of this time is not kept.
+    fn spares_group(&self, key_ns: u64) -> bool {
+        let apart_ns = key_ns.abs_diff(self.key_ns.swap(key_ns, Ordering::Relaxed));
+        !self.keeps_group && apart_ns <= FREQUENT_KEY_FRAME_INTERVAL_NS && !self.is_viewed()
     }
 
     fn count(&self, more: u64) {

@@ -22,6 +22,10 @@ use super::source::Source;
 use super::state::{CameraState, Status};
 use super::unpack::{SourceFault, UnpackSession, Unpacking};
 
+/// So many open cameras keep their last group of pictures, half a megabyte each at 2 Mbit/s, while
+/// nobody watches them. The first viewer of a further one waits for its key frame, if that is near.
+const GROUPS_KEPT_MAX: usize = 32;
+
 /// The key of a camera of this site that pushes; `None` for any other.
 pub type PushKeyOf = Arc<dyn Fn(&CameraId) -> Option<String> + Send + Sync>;
 
@@ -108,20 +112,22 @@ impl Sources {
         if let Some(open) = all.get(address).and_then(Weak::upgrade) {
             return open;
         }
-        let stop = self.stop.child_token();
+        all.retain(|_, open| open.strong_count() > 0);
+        let (stop, keeps_group) = (self.stop.child_token(), all.len() < GROUPS_KEPT_MAX);
+        let fetched = || Arc::new(Source::new(CameraState::Connecting).keeping_group(keeps_group));
         let source = match address {
             CameraAddress::Push(_) | CameraAddress::Layer { .. } => {
                 Arc::new(Source::new(CameraState::NotPushed))
             }
             CameraAddress::Invited(address) => {
-                let source = Arc::new(Source::new(CameraState::Connecting));
+                let source = fetched();
                 let (sources, address) = (self.clone(), address.clone());
                 let invited = InvitedSource { sources, source: source.clone(), address, silent };
                 self.tasks.spawn(stop.clone().run_until_cancelled_owned(invited.run()));
                 source
             }
             CameraAddress::Rtsp(address) => {
-                let source = Arc::new(Source::new(CameraState::Connecting));
+                let source = fetched();
                 let (sources, address, stop) = (self.clone(), address.clone(), stop.clone());
                 let client =
                     CameraClient { sources, source: source.clone(), address, silent, stop };
@@ -130,7 +136,6 @@ impl Sources {
             }
         };
         let open = Arc::new(OpenSource { source, _end: stop.drop_guard() });
-        all.retain(|_, open| open.strong_count() > 0);
         all.insert(address.clone(), Arc::downgrade(&open));
         open
     }

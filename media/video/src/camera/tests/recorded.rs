@@ -32,3 +32,20 @@ async fn a_recording_misses_no_frame_while_a_viewer_comes_and_goes() {
     until(|| open.source.state() != CameraState::Playing).await;
     node.close().await;
 }
+
+#[test]
+fn one_of_many_cameras_keeps_its_pictures_only_for_viewers_or_while_key_frames_are_rare() {
+    let source = source::Source::new(CameraState::Connecting).keeping_group(false);
+    let mut recorder = source.stage.subscribe();
+    let mut kept_after = |second: u64| {
+        for kind in [UnitKind::Key, UnitKind::Delta] {
+            let at_ns = second * 1_000_000_000;
+            source.publish(Unit::original(kind, UnitCodec::H264, at_ns, vec![0].into()));
+            assert_eq!(recorder.try_next().unwrap().kind, kind);
+        }
+        source.stage.subscribe().take_past().len()
+    };
+    assert_eq!([60, 62, 72, 74].map(&mut kept_after), [2, 0, 2, 0]);
+    let _view = source.status.subscribe();
+    assert_eq!(kept_after(76), 2);
+}
