@@ -136,6 +136,12 @@ impl Browser {
     /// # Errors
     /// When no answer comes.
     pub async fn ask(&self, method: Method, path: &str, body: String) -> Result<Page> {
+        self.send(method, path, body.into()).await
+    }
+
+    /// # Errors
+    /// When no answer comes.
+    pub async fn send(&self, method: Method, path: &str, body: Bytes) -> Result<Page> {
         let mut request = http::request(method, &self.to.to_string(), path);
         if let Some(token) = &self.token {
             request = request.header(header::AUTHORIZATION, token);
@@ -143,7 +149,7 @@ impl Browser {
         if !self.cookie.is_empty() {
             request = request.header(header::COOKIE, &self.cookie);
         }
-        let request = request.body(Bytes::from(body))?;
+        let request = request.body(body)?;
         let page = timeout(PATIENCE, self.exchange(request)).await;
         page.with_context(|| format!("{path}: no answer within {PATIENCE:?}"))?
     }

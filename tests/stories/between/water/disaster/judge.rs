@@ -14,6 +14,7 @@ use super::super::super::copies::line_registers;
 use super::super::super::recording::export;
 use super::super::super::sites::{HQ, LOOK, PATIENCE};
 use super::super::{list, text};
+use super::patrol::has_its_photograph;
 use super::scene::{DISPATCHER_HZ, SIGN_IN_CODE, Scene, WAITING_TEXT};
 use super::stage::Stage;
 use super::texts;
@@ -23,7 +24,7 @@ const JUDGING_TIMEOUT: Duration = Duration::from_secs(150);
 const LAST_LOOK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Commands, each with a list in its answer and the fields of a row. A row that differs only in
 /// the first field is the same thing a second time.
-const LISTS: [(&str, &str, &[&str]); 18] = [
+const LISTS: [(&str, &str, &[&str]); 22] = [
     ("order list", "orders", &["id", "number", "state"]),
     ("duty show", "entries", &["id", "content"]),
     ("duty show", "officers", &["planned", "person"]),
@@ -41,11 +42,15 @@ const LISTS: [(&str, &str, &[&str]); 18] = [
     ("telephone list", "telephones", &["always", "number", "voicemail"]),
     ("recording list", "recordings", &["id", "dialled"]),
     ("talk calls", "calls", &["id", "name"]),
+    ("field list", "links", &["id", "name", "expires_ms"]),
+    ("patrol list", "patrols", &["id", "section", "state"]),
+    ("patrol reports", "reports", &["id", "danger", "alarm", "photos"]),
+    ("meeting list", "meetings", &["id", "number"]),
     // Only dated shifts name anybody before the teams' first day.
     ("duty show --at 2019-07-03", "officers", &["planned", "person"]),
 ];
 /// Other alarms come and go with the disaster itself.
-const LASTING_ALARMS: [&str; 3] = ["reading", "reading_doubted", "input"];
+const LASTING_ALARMS: [&str; 4] = ["reading", "reading_doubted", "input", "dyke_danger"];
 
 /// What became of the site's disk, which says whether open work may go on by itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -157,6 +162,7 @@ impl Judge<'_> {
             Ok(())
         })
         .await;
+        self.holds("the patrol's report has its photograph", has_its_photograph).await;
         self.holds("the recorded call can be heard", async |stage| {
             let exported =
                 export(&mut stage.basin.sites, &stage.site, &scene.saved_recording).await?;
@@ -192,6 +198,19 @@ impl Judge<'_> {
             ensure!(now == scene.remembered.review, "{}", json!(now));
             Ok(())
         })
+        .await;
+    }
+
+    async fn meetings_are_on_the_record(&mut self) {
+        let (meetings, fate) = (&self.scene.meetings, self.fate);
+        self.holds("the past meeting has its people, pictures and links", async |stage| {
+            meetings.past_is_on_the_record(stage).await
+        })
+        .await;
+        self.holds(
+            "no link of the running meeting opens that may have been revoked",
+            async |stage| meetings.links_are_safe(stage, fate).await,
+        )
         .await;
     }
 
@@ -254,6 +273,15 @@ impl Judge<'_> {
             Ok(())
         })
         .await;
+    }
+
+    async fn the_team_goes_on(&mut self) {
+        let scene = self.scene;
+        if self.fate == Fate::Lost {
+            let confirmed = scene.team.is_confirmed(self.stage).await;
+            self.note("the field link waits until it is confirmed", confirmed);
+        }
+        self.holds("the field link works", async |stage| scene.team.delivers(stage).await).await;
     }
 
     /// Returns how often the gateway may have been given the waiting message and the plan's last.
@@ -348,8 +376,10 @@ impl Stage {
         judge.secrets_work().await;
         judge.files_are_there().await;
         judge.what_is_lost_is_listed().await;
+        judge.the_team_goes_on().await;
         // After the others, so that what a node undoes by itself has had time to happen.
         judge.lists_are_the_same().await;
+        judge.meetings_are_on_the_record().await;
         let waited = judge.what_waited_goes_on_or_is_unknown().await;
         let sent = judge.nothing_is_sent_twice(waited).await;
         judge.note("no message is sent twice, and none unasked", sent);

@@ -5,6 +5,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use tokio::time::timeout;
 use weir_tests::people::{Dials, People};
+use weir_tests::phones::Baresip;
 use weir_tests::station::{Channel, Report, now_s};
 use weir_tests::wait::eventually_every;
 
@@ -14,6 +15,8 @@ use super::super::super::sites::{COMMANDER, HQ, LOOK, PATIENCE};
 use super::super::super::type_secret;
 use super::super::{list, text};
 use super::judge::Remembered;
+use super::meetings::Meetings;
+use super::patrol::Team;
 use super::stage::Stage;
 use super::{has_active, is_broken};
 use crate::fax::paper::{self, Bitmap};
@@ -38,8 +41,10 @@ pub(super) struct Scene {
     pub(super) waiting_message: String,
     pub(super) waiting_fax: String,
     pub(super) saved_recording: Value,
+    pub(super) meetings: Meetings,
     /// The call that goes on, and the members of the talk call.
     pub(super) people: People,
+    pub(super) team: Team,
     pub(super) remembered: Remembered,
 }
 
@@ -132,7 +137,7 @@ impl Stage {
     }
 
     /// Somebody sets a sign-in code, leaves a message, and asks the hotline to call back.
-    async fn use_a_telephone(&mut self) -> Result<()> {
+    async fn use_a_telephone(&mut self) -> Result<Baresip> {
         let mut telephone = self.telephone(102).await?;
         telephone.dial(&format!("*10*{SIGN_IN_CODE}"))?;
         telephone.talks(PATIENCE).await?;
@@ -164,7 +169,8 @@ impl Stage {
             Ok(())
         })
         .await?;
-        telephone.over(PATIENCE).await.map(drop)
+        telephone.over(PATIENCE).await?;
+        Ok(telephone)
     }
 
     /// The console calls a number, and they talk. `others` only answer.
@@ -215,9 +221,11 @@ impl Stage {
         let (open_order, spoken_order) = self.give_orders().await?;
         self.let_the_water_rise().await?;
         let incident = self.keep_duty().await?;
+        let team = Team::set_out(self).await?;
         self.set_numbers_and_secrets().await?;
         let saved_recording = self.record_a_call().await?;
-        self.use_a_telephone().await?;
+        let (telephone, number) = (self.use_a_telephone().await?, self.number(102));
+        let meetings = Meetings::hold(self, telephone, number).await?;
         let (warning, run) = self.warn_and_start_a_plan().await?;
         ensure!(sender.says("ended", 0).await?["ok"] == true, "the fax has not come in");
         self.until("fax list", |shown| shown["faxes"][0]["state"] == "received").await?;
@@ -248,7 +256,9 @@ impl Stage {
             waiting_message,
             waiting_fax,
             saved_recording,
+            meetings,
             people,
+            team,
             remembered,
         })
     }
