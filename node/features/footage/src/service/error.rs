@@ -19,12 +19,12 @@ pub(crate) enum FootageError {
     Busy,
     /// For H.265, which another browser may play as it is.
     NoConverter,
-    NoVp8Converter,
     ClipTooLong,
     Damaged(BlobId, PartDamage),
     Missing(BlobId),
     /// In the words of the disk, the journal or the converter.
     Failed(String),
+    NoVp8Converter,
 }
 
 impl fmt::Display for FootageError {
