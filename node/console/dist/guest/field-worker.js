@@ -1,4 +1,4 @@
-const FILES = ["assets/check-k13n6kvi.js","assets/field-ggozxc6c.js","assets/field-np0mrjdb.css","assets/meet-een9oh9a.js","assets/meet-osrpabbn.css","assets/screen-d1ayv7u1.js","assets/site-idd2tzs3.css","assets/site-itiual2e.js"];
+const FILES = ["assets/check-n6prxt7l.js","assets/field-c0c5p1uo.js","assets/field-np0mrjdb.css","assets/meet-5x1qmi1u.js","assets/meet-osrpabbn.css","assets/screen-nbhr75mb.js","assets/site-idd2tzs3.css","assets/site-iy0vkqhu.js"];
 // The service worker by which the page opens without coverage. The build puts `FILES` before this:
 // the page's scripts and styles, whose names change with their content. No token comes by here.
 

@@ -1,0 +1,1 @@
+var e=`/api/v1/meetings`,t=`#/meetings`,n=t=>`${e}/${encodeURIComponent(t)}`,r=e=>`${t}/${encodeURIComponent(e)}`;export{n as i,e as n,r,t};
