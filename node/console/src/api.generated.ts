@@ -463,6 +463,10 @@ export interface components {
             /** @description Empty wipes the line. */
             text: string;
         };
+        BodyCamera: {
+            id: string;
+            name: string;
+        };
         Bookmark: {
             revision: number;
         };
@@ -624,6 +628,20 @@ export interface components {
         };
         CameraLoudspeakers: {
             cameras: components["schemas"]["CameraLoudspeaker"][];
+        };
+        /** @description It has no `Debug`, so that it cannot be logged. */
+        CameraPasswordRequest: {
+            /** @description The id of the camera, the device, the site or the upper platform. */
+            id: string;
+            of: components["schemas"]["PasswordOwner"];
+            /** @description Empty: there is none any more, and the file of secrets counts again. */
+            password: string;
+            /** @description Only a camera has one. */
+            user?: string | null;
+        };
+        CameraPasswordSaved: {
+            /** @description Nodes of the site that learn it later. */
+            silent: string[];
         };
         /** @enum {string} */
         CameraStateWord: "idle" | "connecting" | "moving" | "still" | "no_room" | "lost" | "camera" | "refused" | "no_way" | "no_such_camera";
@@ -1236,6 +1254,8 @@ export interface components {
             until_ms: number;
         };
         FieldDutyRequest: {
+            /** @description One of `body_cameras`, which is carried and reports the position. Without it, a duty that is extended keeps its camera. */
+            camera?: string | null;
             /** @description Up to 24 for a person and 720 for a vehicle. Without it, until the site's shift ends. */
             hours?: number | null;
         };
@@ -1290,10 +1310,10 @@ export interface components {
             to?: string | null;
         };
         /**
-         * @description A link is `void` when its person or site has left the directory, or when one of its sites has since lost a disk, which may have held its revocation.
+         * @description A link is `unconfirmed` when one of its sites has lost a disk, which may have held its revocation, until a person there confirms it. It is `void` when that site did not get it back, or when its person or site has left the directory.
          * @enum {string}
          */
-        FieldLinkState: "open" | "expired" | "revoked" | "void";
+        FieldLinkState: "open" | "expired" | "revoked" | "void" | "unconfirmed";
         FieldLinks: {
             /** @description Open ones first, then those that expired within 7 days; among each the newest first. */
             links: components["schemas"]["FieldLink"][];
@@ -2357,7 +2377,7 @@ export interface components {
         LoudspeakerCount: {
             /** @description `null`: the site did not answer. */
             online: number | null;
-            /** @description Without those that are dialled, which never register. */
+            /** @description Without those that are dialled or part of a camera, which never register. */
             total: number;
         };
         MapImport: {
@@ -2611,7 +2631,7 @@ export interface components {
             site_name: string;
             /** @description How their sound takes part. */
             state: components["schemas"]["ConferenceMemberState"];
-            /** @description What the conference calls them: a person's id, a number, or `guest-…`. */
+            /** @description What the conference calls them: a person's id, a number, or an outsider's `NAME~…`. */
             who: string;
         };
         /** @enum {string} */
@@ -3318,12 +3338,19 @@ export interface components {
         ParticipantSwitches: {
             camera: boolean;
             microphone: boolean;
+            /**
+             * @description Its slots cannot connect, so it wants stills of what moves.
+             * @default false
+             */
+            stills?: boolean;
             /** @description How many slots it can show now, the large one included: 0 to 9. */
             tiles: number;
         };
         PartyAnswer: {
             gaps: components["schemas"]["Gap"][];
+            is_browser?: boolean;
             name: string | null;
+            /** @description For a browser, what its meeting calls the person. */
             number: string;
             /** @description `left` or `right`. */
             side: components["schemas"]["StereoSide"];
@@ -3331,6 +3358,12 @@ export interface components {
         };
         /** @description A password as somebody typed it. */
         Password: string;
+        /**
+         * @description What a password belongs to.
+         *     - `gb_site`: Every GB/T 28181 device of a site that has none of its own.
+         * @enum {string}
+         */
+        PasswordOwner: "camera" | "gb_device" | "gb_upper" | "gb_site";
         PasswordSet: {
             index: number;
         };
@@ -3359,6 +3392,8 @@ export interface components {
         };
         PatrolLink: {
             id: string;
+            /** @description If not, nobody can report through it. */
+            is_open: boolean;
             name: string;
         };
         /** @description In WGS-84. */
@@ -3371,6 +3406,8 @@ export interface components {
             lon: number;
         };
         PatrolReport: {
+            /** @description Who has acknowledged its alarm. */
+            acknowledged: components["schemas"]["WrittenBy"] | null;
             alarm: string | null;
             /** @description As `K12+300`, or as it was typed if `chainage_m` is null. */
             chainage: string;
@@ -3381,6 +3418,7 @@ export interface components {
             /** @description It came more than two minutes after it was made. */
             is_late: boolean;
             is_voice_awaited: boolean;
+            level: components["schemas"]["Level"] | null;
             link: string;
             made_ms: number;
             /** @description The paths of the photographs that have come. */
@@ -3423,9 +3461,10 @@ export interface components {
         };
         /**
          * @description - `late`: Its report was made in time, and came after the round was judged.
+         *     - `unknown`: The site that takes the team's reports is out of reach.
          * @enum {string}
          */
-        PatrolRoundState: "due" | "walked" | "missed" | "late";
+        PatrolRoundState: "due" | "walked" | "missed" | "late" | "unknown";
         /** @enum {string} */
         PatrolState: "running" | "planned" | "over" | "ended";
         Patrols: {
@@ -5036,6 +5075,8 @@ export interface components {
         };
         /** @description A person who has consented, or a vehicle. */
         TrackerLine: {
+            /** @description The body camera that is carried on this duty. */
+            camera: string | null;
             /** @description The reference of a written consent. */
             document: string | null;
             /** @description An app has been given a key, or the terminal has registered. */
@@ -5053,6 +5094,8 @@ export interface components {
             terminal: string | null;
         };
         TrackerList: {
+            /** @description The cameras whose GB/T 28181 device is asked for positions. */
+            body_cameras: components["schemas"]["BodyCamera"][];
             jt808_port: number | null;
             /** @description Whether the reader may add vehicles and written consents at this node's site. */
             may_add: boolean;

@@ -26,7 +26,7 @@ use super::answers::{
 use super::jobs::{DevicesJob, not_listed};
 use super::state::Platforms;
 use super::table::SavedChannel;
-use super::views::PageWanted;
+use super::views::{PageWanted, plain_id};
 
 pub(super) const PATH: &str = "/api/v1/gb-devices";
 const CHANNELS_PER_PAGE: usize = 100;
@@ -96,6 +96,7 @@ impl GbPageQuery {
 
 fn listed(directory: &Directory, site: &str, id: &str) -> Result<ListedDevice, Problem> {
     let site = known_site(directory, site)?;
+    let id = &plain_id(id);
     let entry = directory.gb_device(id).filter(|entry| entry.site.as_ref() == Some(&site));
     let (id, entry) = GbId::parse(id).zip(entry).ok_or_else(not_listed)?;
     Ok(ListedDevice { id, site, entry })
@@ -121,7 +122,7 @@ async fn channels(
     Query(query): Query<GbPageQuery>,
     headers: HeaderMap,
 ) -> Result<Json<GbChannels>, Problem> {
-    listed(&platforms.directory(), &query.site, &id)?;
+    let id = listed(&platforms.directory(), &query.site, &id)?.id.to_string();
     let (wanted, is_unadopted) = (query.wanted(CHANNELS_PER_PAGE)?, query.unadopted == Some(true));
     let job = DevicesJob::Channels { device: id, wanted, is_unadopted };
     at_site(&*platforms, Some(&query.site), &headers, job).await
@@ -133,7 +134,7 @@ async fn refresh(
     headers: HeaderMap,
     Json(request): Json<GbRefreshRequest>,
 ) -> Result<NoContent, Problem> {
-    listed(&platforms.directory(), &request.site, &id)?;
+    let id = listed(&platforms.directory(), &request.site, &id)?.id.to_string();
     let job = DevicesJob::Refresh { device: id };
     let Json(()) = at_site::<_, ()>(&*platforms, Some(&request.site), &headers, job).await?;
     Ok(NoContent)
@@ -143,9 +144,13 @@ async fn adopt(
     State(platforms): SharedPlatforms,
     Path(id): Path<String>,
     mut headers: HeaderMap,
-    Json(GbAdoptionRequest { site, channels: chosen }): Json<GbAdoptionRequest>,
+    Json(GbAdoptionRequest { site, channels: mut chosen }): Json<GbAdoptionRequest>,
 ) -> Result<Json<GbAdoption>, Problem> {
     let device = listed(&platforms.directory(), &site, &id)?;
+    let id = device.id.to_string();
+    for one in &mut chosen {
+        one.id = plain_id(&one.id);
+    }
     let are_ids = chosen.iter().all(|one| GbId::parse(&one.id).is_some());
     if !(1..=PAGE_MAX).contains(&chosen.len()) || !are_ids {
         return Err(Problem::bad_request(text!(

@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 use clap::Subcommand;
+use weir_gb28181::id::GbId;
 use weir_http::cli::client::{Client, escaped};
 use weir_http::cli::output::show;
 use weir_http::cli::target::Target;
@@ -172,6 +173,9 @@ fn device_line(device: &GbDevice) -> String {
 
 fn knock_line(knock: &KnockingDevice) -> String {
     let reason = match knock.reason {
+        _ if GbId::parse(&knock.id).is_none() => {
+            tr!("被拒绝：编码须为 20 位数字", "refused: its id must have 20 digits")
+        }
         GbKnockReason::NotListed => tr!("被拒绝：不在目录中", "refused: not in the directory"),
         GbKnockReason::NoPassword => tr!("被拒绝：未设密码", "refused: no password is set"),
         GbKnockReason::WrongPassword => tr!("被拒绝：密码不符", "refused: wrong password"),

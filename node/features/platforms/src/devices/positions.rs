@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use chrono::NaiveDateTime;
+use chrono::{DateTime, NaiveDateTime};
 use tokio::sync::mpsc;
 use weir_gb28181::manscdp::MobilePosition;
 use weir_gb28181::platform::ChannelKey;
 use weir_map::tracks::report::{Fix, FixTime, PositionReport, from_beijing};
 use weir_model::directory::GbGrid;
 use weir_model::geo::Point;
+use weir_model::id::WallMs;
 
 use super::listing::on_map;
 use super::state::Platforms;
@@ -42,12 +43,16 @@ pub(super) fn report(position: &MobilePosition, grid: GbGrid) -> PositionReport 
     PositionReport { fix, time: fix_time(position.time.trim()), is_sos: false }
 }
 
-/// The standard's times have no zone. What follows the seconds is left out.
+/// The standard's times have no zone, but some devices name one. Parts of a second are left out.
 fn fix_time(written: &str) -> FixTime {
     if written.is_empty() {
         return FixTime::Ago(0);
     }
     let written = written.replacen(' ', "T", 1);
+    if let Ok(time) = DateTime::parse_from_rfc3339(&written) {
+        let ms = u64::try_from(time.timestamp() * 1_000);
+        return ms.map_or(FixTime::Unreadable, |ms| FixTime::At(WallMs(ms)));
+    }
     let time = NaiveDateTime::parse_and_remainder(&written, "%Y-%m-%dT%H:%M:%S").ok();
     time.and_then(|(time, _)| from_beijing(time)).map_or(FixTime::Unreadable, FixTime::At)
 }

@@ -15,7 +15,7 @@ use weir_core::tasks::Tasks;
 use weir_core::wakeup::next_tick;
 use weir_gb28181::id::GbId;
 use weir_gb28181::manscdp::{DeviceAlarm, MobilePosition};
-use weir_gb28181::platform::{ChannelKey, PlatformEvent, PlatformInput};
+use weir_gb28181::platform::{ChannelKey, DeviceFlow, PlatformEvent, PlatformInput};
 use weir_model::directory::GbDevice;
 use weir_model::text;
 
@@ -94,6 +94,11 @@ async fn open(
     }
 }
 
+fn knock(user: &str, flow: DeviceFlow, agent: &str, reason: GbKnockReason) -> KnockingDevice {
+    let (id, address, agent) = (label(user), flow.address.to_string(), label(agent));
+    KnockingDevice { id, address, agent, reason, last_ms: wall().0, count: 1 }
+}
+
 fn take(platforms: &Platforms, queues: &ReportQueues, event: DriverEvent) {
     match event {
         DriverEvent::Platform(PlatformEvent::Alarm(key, alarm)) => {
@@ -121,10 +126,13 @@ fn take(platforms: &Platforms, queues: &ReportQueues, event: DriverEvent) {
                 KnockReason::WrongPassword => (GbKnockReason::WrongPassword, "wrong_password"),
             };
             *platforms.status().refusals.entry(word).or_default() += 1;
-            let (id, address, agent) =
-                (device.to_string(), flow.address.to_string(), label(&agent));
-            let knock = KnockingDevice { id, address, agent, reason, last_ms: wall().0, count: 1 };
-            platforms.table().knock(device, knock);
+            platforms.table().knock(knock(&device.to_string(), flow, &agent, reason));
+        }
+        DriverEvent::Misnamed { user, flow, agent } => {
+            platforms.table().knock(knock(&user, flow, &agent, GbKnockReason::NotListed));
+        }
+        DriverEvent::Streams { device, streams } => {
+            platforms.table().change(device, |device| device.facts.udp_streams = streams);
         }
         DriverEvent::Unreadable { device, error } => {
             platforms.status().unreadable += 1;
@@ -178,6 +186,10 @@ async fn admit(
         let wanted = (entry.clone(), platforms.video.device_password(&id.to_string()));
         if admitted.get(&id) == Some(&wanted) {
             continue;
+        }
+        if !admitted.contains_key(&id) {
+            let kept = platforms.table().devices.get(&id).map(|one| one.facts.udp_streams.clone());
+            driver.restore_streams(id, kept.unwrap_or_default()).await;
         }
         driver.admit(id, listing::account(entry, wanted.1.clone())).await;
         if admitted.insert(id, wanted).is_none() {

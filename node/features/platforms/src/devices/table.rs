@@ -13,6 +13,7 @@ use weir_model::directory::limits::LABEL_MAX_BYTES;
 use weir_model::geo::Point;
 
 use super::answers::{GbCatalog, GbDeviceState, GbKnockReason, GbSipTransport, KnockingDevice};
+use crate::driver::NotedStream;
 
 pub(super) const KNOCKING_MAX: usize = 200;
 const KNOCK_AGE_MAX_MS: u64 = 3_600_000;
@@ -106,6 +107,7 @@ pub(super) struct DeviceFacts {
     pub(super) catalog: Option<GbCatalog>,
     /// It ended its registration itself, as a body camera does when it is switched off.
     pub(super) has_signed_off: bool,
+    pub(super) udp_streams: Vec<NotedStream>,
 }
 
 /// Shared, so that a large catalogue is searched and written without holding up the devices.
@@ -148,12 +150,12 @@ pub(super) struct DeviceTable {
     /// Devices whose file is behind.
     pub(super) unsaved: BTreeSet<GbId>,
     /// Knocks of devices that are not listed. A flood of them displaces no listed device's.
-    strangers: BTreeMap<GbId, KnockingDevice>,
+    strangers: BTreeMap<String, KnockingDevice>,
 }
 
 impl DeviceTable {
     pub(super) fn add(&mut self, id: GbId, device: KnownDevice) {
-        self.strangers.remove(&id);
+        self.strangers.remove(&id.to_string());
         self.devices.insert(id, device);
     }
 
@@ -181,22 +183,23 @@ impl DeviceTable {
         });
     }
 
-    pub(super) fn knock(&mut self, id: GbId, mut knock: KnockingDevice) {
+    pub(super) fn knock(&mut self, mut knock: KnockingDevice) {
+        let id = knock.id.clone();
         let mut follow = |before: Option<&KnockingDevice>| {
             knock.count = before.map_or(0, |before| before.count).saturating_add(1);
             knock.clone()
         };
-        if let Some(device) = self.devices.get_mut(&id) {
+        if let Some(device) = GbId::parse(&id).and_then(|id| self.devices.get_mut(&id)) {
             let knock = follow(device.refusal.as_ref());
             // It came a moment before the driver had heard of the device.
             device.refusal = Some(knock).filter(|one| one.reason != GbKnockReason::NotListed);
             return;
         }
         let knock = follow(self.strangers.get(&id));
-        self.strangers.insert(id, knock);
+        self.strangers.insert(id.clone(), knock);
         if self.strangers.len() > KNOCKING_MAX {
             let oldest = self.strangers.iter().min_by_key(|(_, one)| one.last_ms);
-            let oldest = oldest.map_or(id, |(oldest, _)| *oldest);
+            let oldest = oldest.map_or(id, |(oldest, _)| oldest.clone());
             self.strangers.remove(&oldest);
         }
     }

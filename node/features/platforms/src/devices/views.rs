@@ -7,7 +7,7 @@ use weir_core::clock_and_random::wall;
 use weir_gb28181::id::GbId;
 use weir_gb28181::platform::{ChannelKey, OfflineReason, SubscriptionTopic};
 use weir_model::bilingual::BilingualText;
-use weir_model::directory::{GbDevice as DeviceEntry, GbGrid};
+use weir_model::directory::{GbDevice as DeviceEntry, GbGrid, narrow};
 use weir_model::text;
 
 use super::answers::{
@@ -32,7 +32,8 @@ pub(super) struct PageWanted {
 
 impl PageWanted {
     fn matches(&self, texts: &[&str]) -> bool {
-        self.text.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&self.text))
+        let holds = |part: &str| texts.iter().any(|text| text.to_lowercase().contains(part));
+        self.text.is_empty() || holds(&self.text) || holds(&plain_id(&self.text))
     }
 
     /// The page of `all`, which are in order, and the `after` of the next page.
@@ -41,6 +42,11 @@ impl PageWanted {
         let page = &rest[..usize::from(self.limit).min(PAGE_MAX).min(rest.len())];
         (page, page.last().filter(|_| page.len() < rest.len()).map(|(id, _)| id.to_string()))
     }
+}
+
+/// An id as people type or paste it: with full-width digits, or in groups.
+pub(super) fn plain_id(typed: &str) -> String {
+    narrow(typed).replace(char::is_whitespace, "")
 }
 
 fn count(number: usize) -> u32 {
@@ -107,6 +113,11 @@ fn fault_while_online(device: &KnownDevice, now_ms: u64) -> Option<BilingualText
         (None, Some(catalog)) if !catalog.is_whole => text!(
             "设备目录未收全，将自动重试；若总是如此，请改用 TCP 注册",
             "its catalogue came incomplete and is asked for again; if that lasts, register by TCP"
+        ),
+        (None, Some(_)) if device.channels.is_empty() => text!(
+            "设备未列出通道；请在其国标设置中为视频通道填写 20 位编码，再刷新目录",
+            "it lists no channel; give its video channel an id of 20 digits in its GB/T 28181 \
+             settings, and refresh the catalogue"
         ),
         (None, _) => return None,
     }))

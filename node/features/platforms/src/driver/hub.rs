@@ -22,7 +22,7 @@ use weir_video::camera::Invitation;
 
 use super::outputs::MediaSession;
 use super::watchers::Watcher;
-use super::{DeviceAccount, DeviceAccounts, DriverEvent, MediaPort, PlatformDriver};
+use super::{DeviceAccount, DeviceAccounts, DriverEvent, MediaPort, NotedStream, PlatformDriver};
 
 /// With so many events unread, devices are not read; with the second, nor are orders.
 const BACKLOG_MAX: usize = 4_096;
@@ -32,6 +32,7 @@ const IDLE_INTERVAL_MS: u64 = 3_600_000;
 pub(super) enum HubOrder {
     Admit(GbId, DeviceAccount),
     Remove(GbId),
+    RestoreStreams(GbId, Vec<NotedStream>),
     Step(PlatformInput),
     Command(ChannelKey, ChannelCommand, oneshot::Sender<u16>),
     StopUnregistered(ChannelKey, SocketAddr, oneshot::Sender<u16>),
@@ -85,6 +86,8 @@ pub(super) struct PlatformHub {
     pub(super) unregistered: BTreeMap<GbId, DeviceFlow>,
     pub(super) purposes: BTreeMap<ExchangeId, RequestPurpose>,
     pub(super) sessions: BTreeMap<SessionId, MediaSession>,
+    /// The oldest first.
+    pub(super) udp_streams: BTreeMap<GbId, Vec<NotedStream>>,
     pub(super) subscriptions: BTreeMap<(GbId, SubscriptionTopic), DeviceSubscription>,
     /// The last movement of each channel that is not answered yet.
     pub(super) movements: BTreeMap<ChannelKey, ExchangeId>,
@@ -118,6 +121,7 @@ impl PlatformHub {
             unregistered: BTreeMap::new(),
             purposes: BTreeMap::new(),
             sessions: BTreeMap::new(),
+            udp_streams: BTreeMap::new(),
             subscriptions: BTreeMap::new(),
             movements: BTreeMap::new(),
             last_message: None,
@@ -176,7 +180,11 @@ impl PlatformHub {
                 self.accounts.lock().remove(&device);
                 self.forget_register(device);
                 self.unregistered.remove(&device);
+                self.udp_streams.remove(&device);
                 self.step(PlatformInput::Remove(device));
+            }
+            HubOrder::RestoreStreams(device, streams) => {
+                self.udp_streams.insert(device, streams);
             }
             HubOrder::Step(input) => self.step(input),
             HubOrder::Command(key, command, reply) => {

@@ -3,6 +3,7 @@
 
 mod hub;
 mod intake;
+mod leftovers;
 mod outputs;
 mod ports;
 mod signalling;
@@ -31,6 +32,7 @@ use weir_sip::{SipCounters, SipLimits, SipStartError};
 use weir_video::camera::Invitation;
 
 use hub::{HubOrder, HubQueues, PlatformHub};
+pub use leftovers::NotedStream;
 pub use ports::{MediaLink, MediaPort, MediaPorts};
 
 /// Whoever has one more order or invitation waits.
@@ -84,6 +86,17 @@ pub enum DriverEvent {
         flow: DeviceFlow,
         agent: String,
         reason: KnockReason,
+    },
+    /// Somebody has tried to register under a name that is no id, such as a serial number.
+    Misnamed {
+        user: String,
+        flow: DeviceFlow,
+        agent: String,
+    },
+    /// To be kept for [`PlatformDriver::restore_streams`] after a restart.
+    Streams {
+        device: GbId,
+        streams: Vec<NotedStream>,
     },
     /// A device that is online sent a message that cannot be read.
     Unreadable {
@@ -169,6 +182,11 @@ impl PlatformDriver {
     /// Lists a device, or changes it. With another password it has to register again.
     pub async fn admit(&self, device: GbId, account: DeviceAccount) {
         self.order(HubOrder::Admit(device, account)).await;
+    }
+
+    /// They are ended when the device has registered.
+    pub async fn restore_streams(&self, device: GbId, streams: Vec<NotedStream>) {
+        self.order(HubOrder::RestoreStreams(device, streams)).await;
     }
 
     pub async fn remove(&self, device: GbId) {

@@ -57,7 +57,7 @@ fn event_name(topic: SubscriptionTopic, agent: &str) -> &'static str {
     if agent.starts_with("gb28181-rs") { by_command } else { standard }
 }
 
-fn peer_of(flow: DeviceFlow) -> Peer {
+pub(super) fn peer_of(flow: DeviceFlow) -> Peer {
     Peer { address: flow.address, connection: flow.connection }
 }
 
@@ -227,7 +227,12 @@ impl PlatformHub {
         self.driver.endpoint.close(dialog);
     }
 
+    pub(super) fn dialog_of(&self, key: LiveKey) -> Option<ExchangeId> {
+        self.sessions.values().find(|open| open.live == Some(key))?.dialog
+    }
+
     fn tell(&mut self, event: PlatformEvent) {
+        self.follow_streams(&event);
         match &event {
             PlatformEvent::Offline(device, _) => {
                 TOPICS.into_iter().for_each(|topic| self.end_subscription(*device, topic));

@@ -12,6 +12,8 @@ use super::{DriverEvent, KnockReason, local_time};
 
 /// For a REGISTER that names no time.
 const REGISTRATION_DURATION_S: u32 = 3_600;
+/// Shorter names are those of scanners that try telephones' numbers.
+const MISNAMED_BYTES_MIN: usize = 10;
 
 fn flow_of(peer: Peer) -> DeviceFlow {
     DeviceFlow { address: peer.address, connection: peer.connection }
@@ -96,7 +98,13 @@ impl PlatformHub {
     }
 
     fn note_knock(&mut self, user: &str, peer: Peer, agent: String) {
-        let Some(device) = GbId::parse(user) else { return };
+        let Some(device) = GbId::parse(user) else {
+            if user.len() >= MISNAMED_BYTES_MIN {
+                let (user, flow) = (user.to_owned(), flow_of(peer));
+                self.backlog.push_back(DriverEvent::Misnamed { user, flow, agent });
+            }
+            return;
+        };
         let reason = match self.accounts.get(device).map(|account| account.password) {
             None => KnockReason::NotListed,
             Some(None) => KnockReason::NoPassword,

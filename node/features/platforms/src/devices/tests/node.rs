@@ -80,6 +80,26 @@ fn a_device_that_knocks_comes_in_once_it_is_listed_and_has_its_password() {
 }
 
 #[test]
+fn a_serial_number_as_id_and_a_catalogue_without_channels_are_pointed_out() {
+    let bench = Bench::start(&recorder(""));
+    assert_eq!(TestDevice::new(&bench, "9B022D0PAJ0BE05").register(PASSWORD, 3_600), 403);
+    bench.rig.until("it is listed", || bench.list()["knocking"][0]["id"] == "9B022D0PAJ0BE05");
+    let _device = TestDevice::recorder(&bench, &[item("340200000013100001", "闸上", "")]);
+    assert!(bench.recorder()["why"]["en"].as_str().unwrap().contains("20 digits"));
+}
+
+#[test]
+fn ids_are_understood_in_groups_and_in_full_width() {
+    let bench = Bench::start(&recorder(""));
+    let _device = TestDevice::recorder(&bench, &items());
+    let path =
+        format!("{PATH}/{}/channels?site=HQ&q=1310%20000002", RECORDER.replace("11", "%2011"));
+    assert_eq!(bench.rig.person("admin").get(&path).unwrap()["total"], 1);
+    let adopted = bench.adopt(json!([{ "id": channel(1).replace("34", "３４ ") }])).unwrap();
+    assert_eq!(adopted["cameras"][0]["channel"], channel(1));
+}
+
+#[test]
 fn channels_are_found_and_adopted_once_and_all_or_none() {
     let bench = Bench::start(&recorder("grid = 'gcj02'"));
     let _device = TestDevice::recorder(&bench, &items());

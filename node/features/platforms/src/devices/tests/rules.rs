@@ -54,7 +54,7 @@ fn a_flood_of_strangers_is_bounded_and_hides_no_listed_device() {
     let mut knock = |device: &str, reason, last_ms| {
         let (address, agent) = Default::default();
         let knock = KnockingDevice { id: device.into(), address, agent, reason, last_ms, count: 1 };
-        table.knock(id(device), knock);
+        table.knock(knock);
     };
     knock(RECORDER, GbKnockReason::WrongPassword, 0);
     knock(RECORDER, GbKnockReason::WrongPassword, 0);
@@ -66,11 +66,11 @@ fn a_flood_of_strangers_is_bounded_and_hides_no_listed_device() {
 }
 
 #[test]
-fn times_of_positions_are_beijing_time() {
+fn times_of_positions_are_beijing_time_unless_they_name_a_zone() {
     let time = |time: &str| {
         report(&MobilePosition { time: time.into(), ..Default::default() }, GbGrid::Wgs84).time
     };
-    for written in ["2024-01-01T08:00:00", "2024-01-01 08:00:00.250"] {
+    for written in ["2024-01-01T08:00:00", "2024-01-01 08:00:00.250", "2024-01-01T00:00:00.0Z"] {
         assert_eq!(time(written), FixTime::At(WallMs(1_704_067_200_000)));
     }
     assert_eq!((time(""), time("8 点")), (FixTime::Ago(0), FixTime::Unreadable));
