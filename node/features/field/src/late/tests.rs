@@ -181,7 +181,7 @@ fn a_clock_that_was_set_back_makes_no_mobile_delete_its_recordings() {
     mobile.bench.rig.advance(Duration::from_secs(25));
     mobile.deliver(45_000, MATROSKA);
     assert_eq!(mobile.gaps(40, 50), [[40, 45], [48, 50]]);
-    assert_eq!(super::choice::open_time(900..1_200, 0..480, 500), Some(200..480));
+    assert_eq!(open_time(900..1_200, 0..480, 500), Some(200..480));
 }
 
 #[test]
