@@ -30,6 +30,11 @@ test('a report says how grave it is, who has seen it, and leads to its place and
   assert.doesNotMatch(await card({ danger: 'none', level: null }), /确认|#\/map/);
 });
 
+test('on the map a report does not offer the map', async () => {
+  const card = await html('patrols/ReportCard', { report: REPORT, isOpen: false, isOnMap: true });
+  assert.deepEqual(card.match(/#\/[\w/]+/g), ['#/patrols/reports/r']);
+});
+
 test('the map keeps a danger for a day, and longer while nobody has seen it', async () => {
   const { dangerMarks } = await load('map/dangers.ts');
   const reports = [REPORT, { ...REPORT, id: 'seen', acknowledged }, { ...REPORT, position: null }];

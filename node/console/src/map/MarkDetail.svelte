@@ -4,6 +4,7 @@
   import { fieldUnits } from '../field/units.svelte';
   import CameraTiles from '../panels/CameraTiles.svelte';
   import CallButton from '../parts/CallButton.svelte';
+  import Layout from '../parts/Layout.svelte';
   import ReportCard from '../patrols/ReportCard.svelte';
   import { lookAt } from '../situation/places';
   import SiteLink from '../situation/SiteLink.svelte';
@@ -64,7 +65,7 @@
     {#if place}
       <SiteLink site={place} />
       <a href={link.site(id)} onclick={() => lookAt(id)}>{w('openSite')}</a>
-    {:else if report}<ReportCard {report} isOpen={false} />
+    {:else if report}<Layout><ReportCard {report} isOpen={false} isOnMap /></Layout>
     {:else if zone}<a href={link.zone(zone)}>{w('openZone')}</a>
     {:else if camera}<CameraTiles cameras={[camera]} small />
     {:else if mark.person}{@render person(w('person'), { id: mark.person, name: mark.name })}

@@ -13,7 +13,12 @@
   import { session } from '../state/session.svelte';
   import { w } from './words';
 
-  let { report, isOpen }: { report: Schemas['PatrolReport']; isOpen: boolean } = $props();
+  interface Props {
+    report: Schemas['PatrolReport'];
+    isOpen: boolean;
+    isOnMap?: boolean;
+  }
+  let { report, isOpen, isOnMap = false }: Props = $props();
 
   const DOWNLOAD_TIMEOUT_MS = 120_000;
   const FORMATS = [['docx', 'Word'], ['pdf', 'PDF']] as const;
@@ -51,7 +56,9 @@
   <p class="row quiet">
     <span>{who}</span>
     <span class="num">{position} {accuracyM ? w('accuracy', { n: accuracyM }) : ''}</span>
-    {#if isDanger && report.position}<a href="#/map/danger/{report.id}">{w('onMap')}</a>{/if}
+    {#if isDanger && report.position && !isOnMap}
+      <a href="#/map/danger/{report.id}">{w('onMap')}</a>
+    {/if}
     {#if isSending}<a href={pictureLink(report.link)}>{w('watch')}</a>{/if}
     {#if report.is_late}<span>{w('cameLate', { at: minute(report.received_ms) })}</span>{/if}
     {#if !isOpen && report.photos.length > 0}
@@ -103,6 +110,10 @@
   .row {
     flex-wrap: wrap;
     gap: 0.2rem 0.85rem;
+  }
+
+  .grow {
+    flex-basis: auto;
   }
 
   .remark {

@@ -117,7 +117,7 @@ export const enDuty: Record<keyof typeof zhDuty, string> = {
   'recording.removedWhat': 'The sound has been removed; only this entry remains.',
   'recording.browser': '{name} (browser)',
   'recording.gaps': 'Gaps',
-  'recording.gap.held': 'on hold',
+  'recording.gap.held': 'on hold or muted',
   'recording.gap.no_sound': 'no sound received',
   'recording.gap.not_recorded': 'not recorded',
   'recording.elsewhere':

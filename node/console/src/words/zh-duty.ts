@@ -113,7 +113,7 @@ export const zhDuty = {
   'recording.removedWhat': '声音已删除，只保留这条记录。',
   'recording.browser': '{name}（浏览器）',
   'recording.gaps': '没有声音的时段',
-  'recording.gap.held': '通话保持',
+  'recording.gap.held': '保持或静音',
   'recording.gap.no_sound': '未收到声音',
   'recording.gap.not_recorded': '未录音',
   'recording.elsewhere': '有录音存放在{sites}，调取后才能收听。经卫星链路可能需要几分钟，并消耗流量。',
