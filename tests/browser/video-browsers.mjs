@@ -1,6 +1,6 @@
 // The browsers of `make accept-video`, each as the same four functions. Playwright cannot drive
 // Debian's Firefox, so that is spoken to by WebDriver BiDi.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 
 import { chromium } from 'playwright-core';
 
@@ -28,8 +28,9 @@ export async function openChromium(flags, prepare = () => {}) {
 
 /** With a new profile, it has never downloaded H.264 for WebRTC, and is told not to try. */
 export async function openFirefox(stage) {
-  const profile = `${stage.folder}/firefox`;
-  mkdirSync(profile);
+  const profile = mkdtempSync(`${stage.folder}/firefox-`);
+  // An earlier one has written its own port there.
+  rmSync(`${stage.folder}/firefox.log`, { force: true });
   const settings = {
     'media.autoplay.default': 0, 'media.gmp-manager.updateEnabled': false,
     'media.gmp-gmpopenh264.enabled': false, 'media.cubeb.force_mock_context': true,
