@@ -20,7 +20,7 @@ const WSS: &str = "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss";
 /// One request is repeated so often, with another proof.
 const REPEATS_MAX: u8 = 3;
 /// No camera refuses a token for a time that is so little off.
-const CLOCK_LEEWAY_S: u64 = 5;
+const CLOCK_ERROR_MAX_S: u64 = 5;
 const CHALLENGES_MAX: usize = 8;
 const CHALLENGE_BYTES_MAX: usize = 1_024;
 
@@ -143,7 +143,7 @@ impl Session {
             }
             None if was_anonymous || self.is_proven => was_anonymous,
             // Some tell their local time as UTC, and judge the token by the true one.
-            None => std::mem::take(&mut self.clock_ahead_s).unsigned_abs() > CLOCK_LEEWAY_S,
+            None => std::mem::take(&mut self.clock_ahead_s).unsigned_abs() > CLOCK_ERROR_MAX_S,
         }
     }
 }
