@@ -25,9 +25,9 @@ const IMPURE: [(&str, &str); 6] = [
     ("HashSet", "use BTreeSet, whose order is the same everywhere"),
 ];
 
-/// Fake devices keep time like the real ones, and the simulation's runtime is
+/// Fake devices and browsers keep time like the real ones, and the simulation's runtime is
 /// what other code sleeps on.
-const MAY_SLEEP: [&str; 2] = ["tests/fakes/", "tests/simulation/src/"];
+const MAY_SLEEP: [&str; 3] = ["tests/fakes/", "tests/meeting-load/", "tests/simulation/src/"];
 
 pub(crate) fn check(tree: &Tree, found: &mut Vec<Finding>) {
     for file in tree.rust() {
