@@ -77,6 +77,9 @@ impl Stage {
             let tables = [(site.id, own.as_str()), (HQ.id, at_hq)].into_iter();
             tables.filter(|(id, _)| *id == one.id).map(|(_, table)| table).collect::<String>()
         };
+        // The patrol's mobile needs HTTPS.
+        let serving = |one: &Site| if one.id == site.id { one.with_console() } else { *one };
+        let sites = &Vec::from_iter(sites.iter().map(serving));
         let basin = Basin::open(sites, &directory(&site, &carrier, &camera)?, more).await?;
         let witness = if site.id == HQ.id { sites[1] } else { HQ };
         let mut stage =
