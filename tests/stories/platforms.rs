@@ -5,7 +5,7 @@ mod disaster;
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use hyper::Method;
@@ -164,7 +164,21 @@ async fn a_recorder_with_quirks_is_listed_watched_from_above_and_turned_by_its_a
 
     let listed = upper.notes("catalog", |line| line["items"].to_string().contains(OFFERED)).await?;
     ensure!(listed["items"].to_string().contains("坝顶球机"), "{listed}");
-    upper.order(&format!("play {OFFERED} tcp")).await?;
+    let began = Instant::now();
+    // The camera is off line until headquarters has heard that its recorder came.
+    for asked in 1.. {
+        upper.order(&format!("play {OFFERED} tcp")).await?;
+        let answer = eventually("the answer", PATIENCE, async || {
+            let all = std::fs::read_to_string(&upper.ledger)?;
+            let mut answers = all.lines().filter(|line| line.contains("\"event\":\"answered\""));
+            Ok(serde_json::from_str::<Value>(answers.nth(asked - 1).context("none yet")?)?)
+        });
+        let answer = answer.await?;
+        if answer["code"] == 200 {
+            break;
+        }
+        ensure!(answer["code"] == 480 && began.elapsed() < PATIENCE, "{answer}");
+    }
     let has_moved = |line: &Value| line["packs"].as_u64() > Some(5) && line["maps"] != 0;
     ensure!(upper.notes("media", has_moved).await?["gaps"] == 0);
     device.notes("invited", |line| line["channel"] == CHANNEL && line["by"] == "tcp").await?;
